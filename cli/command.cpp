@@ -1,7 +1,6 @@
 #include "cli/command.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <map>
 
@@ -118,7 +117,7 @@ int dispatch(const CommandGroup& group, const Words& words) {
 }
 
 int complain(const std::string& program, const Problems& problems) {
-    for (const std::string& problem : problems) report_error(program, problem);
+    report_errors(program, problems);
     return kExitUsage;
 }
 
@@ -126,15 +125,6 @@ int fail(const std::string& program, const std::string& sentence) {
     complain(program, {sentence});
     return kExitFailed;
 }
-
-void print_line(const std::string& line) { print_text(line + "\n"); }
-
-void print_text(const std::string& text) {
-    std::fputs(without_controls(text).c_str(), stdout);
-    std::fflush(stdout);
-}
-
-void print_warning(const std::string& text) { std::fprintf(stderr, "warning: %s\n", without_controls(text).c_str()); }
 
 void print_result(bool changed) { print_text(changed ? "Result: changed\n" : "Result: unchanged\n"); }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "shared/base/config.hpp"
+#include "shared/base/output.hpp"
 
 namespace holdfast::cli {
 
@@ -40,11 +41,6 @@ int fail(const std::string& program, const std::string& sentence);
 
 // The last line of a command that makes a machine match its input. Automation tools look for it.
 void print_result(bool changed);
-// To standard output, at once: a wait may follow.
-void print_line(const std::string& line);
-// To standard output and standard error. The text may quote files, so control characters are replaced.
-void print_text(const std::string& text);
-void print_warning(const std::string& text);
 
 // How the words of one command are read.
 struct Form {

@@ -1,7 +1,6 @@
 #include "cli/outcome.hpp"
 
 #include <algorithm>
-#include <cstdio>
 
 #include "cli/command.hpp"
 #include "cli/text_table.hpp"
@@ -60,7 +59,7 @@ int tell(const std::vector<MemberOutcome>& outcomes, std::size_t quorum, bool js
          const MoreJson& more) {
     const int code = exit_code(outcomes, quorum);
     if (json) {
-        std::fputs(render_json(outcomes, more).c_str(), stdout);
+        print_json(render_json(outcomes, more));
         return code;
     }
     std::string text = render_table(outcomes);
@@ -71,7 +70,7 @@ int tell(const std::vector<MemberOutcome>& outcomes, std::size_t quorum, bool js
         text +=
             "\nThe command succeeded on fewer than a quorum of protectors: do not rely on it. Run this again when the others "
             "are available.\n";
-    std::fputs(text.c_str(), stdout);
+    print_text(text);
     return code;
 }
 

@@ -1,10 +1,10 @@
 #include "cli/prompter.hpp"
+#include "shared/base/output.hpp"
 
 #include <poll.h>
 #include <termios.h>
 #include <unistd.h>
 
-#include <cstdio>
 #include <iostream>
 
 namespace holdfast::cli {
@@ -14,10 +14,7 @@ namespace {
 Error no_input_error() { return failure(ErrorCode::kCancelled, "no input; nothing more was done"); }
 
 // Prompts go to standard error, so that standard output stays parseable.
-void put(const std::string& text) {
-    std::fflush(stdout);
-    std::fputs(text.c_str(), stderr);
-}
+void put(const std::string& text) { print_error_text(text); }
 
 // Disables terminal echo for its lifetime. Pending input is kept, because users type ahead.
 class EchoGuard {

@@ -39,7 +39,7 @@ std::string cut(std::string text, std::size_t columns) {
 std::string harmless(std::string text) {
     std::ranges::replace(text, '\n', '?');
     std::ranges::replace(text, '\t', '?');
-    return without_controls(text);
+    return without_controls(abridged(text));
 }
 
 }  // namespace

@@ -52,7 +52,7 @@ int run(const Settings& settings, const RoleMaker& make_role) {
 
 int complain(const Settings& settings, const Problems& problems) {
     const std::string part{to_string(settings.part)};
-    for (const std::string& problem : problems) report_error("holdfast-" + part, problem);
+    report_errors("holdfast-" + part, problems);
     return kExitUsage;
 }
 

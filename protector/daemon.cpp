@@ -1,6 +1,5 @@
 #include "protector/daemon.hpp"
 
-#include <cstdio>
 #include <filesystem>
 #include <utility>
 
@@ -10,6 +9,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_format.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/random.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/net/listener_limits.hpp"
@@ -160,11 +160,11 @@ void Daemon::serve() {
 
 void Daemon::announce() {
     const StoreCounts counts = store_->counts();
-    std::printf("listening on %s\n", net::Endpoint{options_.listen.address, server_.port()}.text().c_str());
+    print_format("listening on %s\n", net::Endpoint{options_.listen.address, server_.port()}.text().c_str());
     if (metrics_server_) {
-        std::printf("metrics on %s\n", net::Endpoint{options_.metrics_listen->address, metrics_server_->port()}.text().c_str());
+        print_format("metrics on %s\n",
+                     net::Endpoint{options_.metrics_listen->address, metrics_server_->port()}.text().c_str());
     }
-    std::fflush(stdout);
     log_info(
         "Protector {} of cluster {} (quorum {} of {}), {}: {} validators recorded, highest target epoch {}, "
         "highest block slot {}",

@@ -1,8 +1,7 @@
 #include "cli/cluster/cluster_changes.hpp"
 
-#include <cstdio>
-
 #include "cli/ask.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -21,7 +20,7 @@ Result<void> ChangeOptions::equip(const Machine& machine) const {
 
 int finish(const char* program, const Result<std::string>& text) {
     if (!text) return fail(program, text.error().message);
-    std::fputs(text.value().c_str(), stdout);
+    print_text(text.value());
     return kExitDone;
 }
 

@@ -1,6 +1,5 @@
 // `holdfast cluster create`.
 #include <algorithm>
-#include <cstdio>
 #include <set>
 
 #include "cli/chains.hpp"
@@ -9,6 +8,7 @@
 #include "cli/node_chain.hpp"
 #include "cli/shell_word.hpp"
 #include "cli/text_table.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/protection/quorum_tally.hpp"
 
@@ -171,7 +171,7 @@ void tell(const Wish& wish) {
     } else {
         text += "Plain HTTP on loopback: no certificates are needed.\n";
     }
-    std::fputs((text + "\n" + next_steps(wish)).c_str(), stdout);
+    print_text(text + "\n" + next_steps(wish));
 }
 
 }  // namespace

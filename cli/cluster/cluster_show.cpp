@@ -7,6 +7,7 @@
 #include "cli/text_table.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/protection/quorum_tally.hpp"
 
@@ -144,7 +145,7 @@ int run_cluster_show(const Words& words) {
     std::vector<Beside> certificates;
     if (cluster.tls()) certificates = certificates_beside(fs::absolute(file).parent_path());
     const std::string text = describe(cluster) + (cluster.tls() ? "\n" + describe(certificates) : "");
-    std::fputs((json ? render_json(cluster, certificates) : text).c_str(), stdout);
+    json ? print_json(render_json(cluster, certificates)) : print_text(text);
     return kExitDone;
 }
 

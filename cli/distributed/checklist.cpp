@@ -1,9 +1,9 @@
 #include "cli/distributed/checklist.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <string>
 
+#include "shared/base/output.hpp"
 #include "shared/base/text.hpp"
 
 namespace holdfast::cli {
@@ -21,14 +21,13 @@ bool Checklist::add(const distributed::Finding& finding) {
     std::ranges::replace(text, '\n', ';');
     Screen screen;
     screen.line(text, text.starts_with("ok") ? Tone::kPlain : Tone::kBad);
-    std::fputs(screen.text(terminal_.colours).c_str(), stdout);
-    std::fflush(stdout);
+    print_styled(screen.text(terminal_.colours));
     return true;
 }
 
 void Checklist::print_unverified() const {
     if (unverified_ == 0) return;
-    std::printf(
+    print_format(
         "%s could not be verified offline; see the lines with NOT VERIFIED. Before a deposit, confirm the addresses with "
         "each operator.\n",
         count_text(unverified_, "signature").c_str());

@@ -1,10 +1,9 @@
 #include "cli/distributed/cluster_terms.hpp"
 
-#include <cstdio>
-
 #include "cli/chains.hpp"
 #include "cli/new_address.hpp"
 #include "cli/node_chain.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/text.hpp"
 #include "shared/distributed/lock/deposit_file.hpp"
 #include "shared/distributed/lock/lock_check.hpp"
@@ -250,7 +249,7 @@ void print_cluster_summary(const distributed::ClusterLock& lock, const std::file
     show_addresses(addresses ? addresses.value() : definition.validators, 0, definition.compounding, screen);
     if (!addresses) screen.line("  Cannot read the changed fee recipients: " + addresses.error().message);
     screen.line("  signed deposits     " + describe_deposits(lock.validators.back()));
-    std::fputs((screen.text(false) + threshold_warning(definition.threshold, nodes)).c_str(), stdout);
+    print_text(screen.text(false) + threshold_warning(definition.threshold, nodes));
 }
 
 }  // namespace holdfast::cli

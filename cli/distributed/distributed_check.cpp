@@ -1,6 +1,5 @@
 // `holdfast distributed check`.
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <optional>
 
@@ -8,6 +7,7 @@
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/node_check.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/dkg/node_files.hpp"
@@ -69,10 +69,10 @@ int check_all(const std::string& given, bool shares_elsewhere) {
     print_cluster_summary(lock.value(), is_file ? fs::path{given}.parent_path() : folders.front());
     list.print_unverified();
     if (lock.value().definition.version < distributed::kVersionWithRegistrations)
-        std::puts(
+        print_line(
             "This lock has no builder registrations. To use builders, sign them with `holdfast distributed fee-recipient`.");
-    if (is_file) std::puts("Only the lock was checked, and no key shares.");
-    if (shares_elsewhere) std::puts("Key shares outside the node folders were not checked.");
+    if (is_file) print_line("Only the lock was checked, and no key shares.");
+    if (shares_elsewhere) print_line("Key shares outside the node folders were not checked.");
     return kExitDone;
 }
 

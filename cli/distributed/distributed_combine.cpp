@@ -1,12 +1,12 @@
 // `holdfast distributed combine`.
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <map>
 
 #include "cli/ask.hpp"
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/keys/key_choice.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
@@ -109,10 +109,9 @@ Result<void> add_cluster_settings(const ClusterLock& lock, const Words& folders,
 }
 
 Result<void> agree(const CombineOptions& options) {
-    std::fputs(
+    print_error_text(
         "This puts the validator keys on this machine. Signing with them while the cluster runs gets the validators slashed.\n"
-        "Stop all of its nodes permanently first.\n",
-        stderr);
+        "Stop all of its nodes permanently first.\n");
     return confirm_by_typing("combine", options.yes);
 }
 
@@ -150,7 +149,7 @@ int run_distributed_combine(const Words& words) {
     if (const auto code = read_words(set, form, words, folders)) return *code;
     const auto count = combine_folders(options, folders);
     if (!count) return fail(kCombineProgram, count.error().message);
-    std::printf(
+    print_format(
         "Wrote %zu validator keys to %s. Their fee recipients are in its settings.toml, which only Holdfast reads.\nBefore "
         "signing with them, import the nodes' slashing-protection data (holdfast "
         "distributed history --whole), or wait two epochs after their last attestation.\n",

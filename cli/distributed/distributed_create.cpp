@@ -1,6 +1,5 @@
 // `holdfast distributed create`.
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <set>
 
@@ -14,6 +13,7 @@
 #include "cli/keys/key_choice.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
@@ -272,7 +272,7 @@ void print_next_steps(const CreateOptions& options, const distributed::ClusterLo
     } else {
         text += "\nDeposit data for the launchpad, in each folder: " + describe_deposits(lock.validators.front()) + ".\n";
     }
-    std::fputs(text.c_str(), stdout);
+    print_text(text);
 }
 
 }  // namespace

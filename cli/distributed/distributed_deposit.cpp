@@ -1,6 +1,5 @@
 // `holdfast distributed deposit sign` and `combine`.
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <set>
 #include <utility>
@@ -12,6 +11,7 @@
 #include "cli/new_address.hpp"
 #include "cli/prompter.hpp"
 #include "cli/text_table.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/lock/deposit_file.hpp"
 #include "shared/distributed/partial_signatures/share_keys.hpp"
@@ -46,8 +46,7 @@ void print_deposits(const std::vector<DepositMessage>& messages) {
         table.add({to_short_hex(message.pubkey), std::to_string(message.amount.value / distributed::kGweiPerEther) + " ETH",
                    to_hex(credentials.data(), 1), ethereum::checksummed(address)});
     }
-    std::printf("%s\n", table.text().c_str());
-    std::fflush(stdout);
+    print_format("%s\n", table.text().c_str());
 }
 
 // The withdrawal address is always the lock's: the first deposit decides who owns the stake.
@@ -97,8 +96,8 @@ Result<void> sign_deposit_file(const DepositSignOptions& options, const std::str
     distributed::PartialDeposits partial{folder.lock.lock_hash, folder.node, {}};
     for (std::size_t i = 0; i < messages.size(); ++i) partial.parts.push_back({messages[i], signatures[i]});
     HOLDFAST_TRY(write_private_file(file, distributed::render_partial_deposits(partial)));
-    std::printf("Wrote %s. Collect the files of %s nodes with the same values, and run `%s`.\n", file.c_str(),
-                std::to_string(folder.lock.definition.threshold).c_str(), kDepositCombineProgram);
+    print_format("Wrote %s. Collect the files of %s nodes with the same values, and run `%s`.\n", file.c_str(),
+                 std::to_string(folder.lock.definition.threshold).c_str(), kDepositCombineProgram);
     return success();
 }
 
@@ -162,7 +161,7 @@ Result<int> combine_deposit_files(const Words& operands, const std::string& outp
     HOLDFAST_TRY(distributed::check_deposits(lock, json));
     HOLDFAST_TRY(write_private_file(output, json));
     print_deposits(messages);
-    std::printf("Wrote the deposit data of %s to %s.\n", validator_count(deposits.size()).c_str(), output.c_str());
+    print_format("Wrote the deposit data of %s to %s.\n", validator_count(deposits.size()).c_str(), output.c_str());
     return combination.incomplete.empty() ? kExitDone : kExitPartly;
 }
 

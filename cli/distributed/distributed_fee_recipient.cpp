@@ -1,6 +1,5 @@
 // `holdfast distributed fee-recipient sign`, `combine` and `show`.
 #include <chrono>
-#include <cstdio>
 #include <filesystem>
 #include <optional>
 #include <set>
@@ -13,6 +12,7 @@
 #include "cli/exits/exit_signing.hpp"
 #include "cli/new_address.hpp"
 #include "cli/text_table.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/operations/registration_store.hpp"
@@ -42,10 +42,7 @@ struct FeeSignOptions {
     bool allow_unsafe_address{false};
 };
 
-void print_now(const std::string& text) {
-    std::fputs(text.c_str(), stdout);
-    std::fflush(stdout);
-}
+void print_now(const std::string& text) { print_text(text); }
 
 std::string change_text(const std::string& before, const std::string& after) {
     return before == after ? after : before + " -> " + after;

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdio>
 #include <filesystem>
 
 #include "cli/ask.hpp"
@@ -18,6 +17,7 @@
 #include "cli/screen.hpp"
 #include "shared/base/environment.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
@@ -211,9 +211,8 @@ Result<void> agree(const CeremonyPlan& plan, const std::optional<ClusterLock>& o
     }
     screen.line("Plan fingerprint (compare it with the other operators over a separate channel, such as a call):");
     screen.line("  " + distributed::fingerprint(distributed::plan_hash(plan)));
-    std::fputs(screen.text(find_terminal().colours).c_str(), stdout);
-    std::fputs(threshold_warning(plan.cluster.threshold, plan.nodes.size()).c_str(), stdout);
-    std::fflush(stdout);
+    print_styled(screen.text(find_terminal().colours));
+    print_text(threshold_warning(plan.cluster.threshold, plan.nodes.size()));
     if (yes) return success();
     const Prompter prompter{true};
     if (!prompter.possible())
@@ -254,7 +253,7 @@ Result<int> generate(const GenerateOptions& options, const fs::path& folder) {
     const std::string name = "ceremony-" + to_hex(distributed::plan_hash(plan)).substr(2, 8);
     const distributed::DkgMessageFolder messages{folder / name};
     if (has_lock && !secrets.ceremony_key && !messages.exists()) {
-        std::printf("%s already has its shares, and all other nodes have theirs.\n", folder.c_str());
+        print_format("%s already has its shares, and all other nodes have theirs.\n", folder.c_str());
         return kExitDone;
     }
     if (!has_lock && !secrets.ceremony_key)
@@ -270,8 +269,8 @@ Result<int> generate(const GenerateOptions& options, const fs::path& folder) {
         if (plan.adds_validators()) {
             HOLDFAST_TRY(distributed::carry_over_node_files(options.old, folder));
         } else if (fs::exists(folder / distributed::kOverridesFile, error)) {
-            std::printf("%s has changed fee recipients: operators who join receive them with the stop receipts.\n",
-                        (folder / distributed::kOverridesFile).c_str());
+            print_format("%s has changed fee recipients: operators who join receive them with the stop receipts.\n",
+                         (folder / distributed::kOverridesFile).c_str());
         }
     }
     // Validators that are added while this resharing waits would be missing from its result. A failure is reported at the end.

@@ -1,6 +1,5 @@
 // `holdfast distributed history`.
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <optional>
 #include <set>
@@ -11,6 +10,7 @@
 #include "cli/protection/recorded_history.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/json_reader.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
@@ -201,7 +201,7 @@ int run_distributed_history(const Words& words) {
     if (const auto code = read_words(set, form, words, files)) return *code;
     const auto summary = convert_history(options, files);
     if (!summary) return fail(kHistoryProgram, summary.error().message);
-    std::fputs(summary.value().c_str(), stdout);
+    print_text(summary.value());
     return kExitDone;
 }
 

@@ -1,6 +1,5 @@
 // `holdfast distributed identity`.
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <map>
 
@@ -10,6 +9,7 @@
 #include "cli/distributed/participant.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/distributed/p2p/listen_file.hpp"
@@ -59,7 +59,7 @@ Result<void> create_dkg_identity(const IdentityOptions& options, const Words& fi
     HOLDFAST_TRY(check_no_identity(options, file, "a new plan is needed"));
     const NodeLinkOptions link{.urls = options.urls, .fault_model = options.fault_model};
     HOLDFAST_TRY(make_participant(link, options.old, wall_now(), folder));
-    std::printf(
+    print_format(
         "Send %s to the operator who runs `holdfast distributed plan`; it contains no secrets.\n"
         "Keep the folder on this machine: the node's key shares will be written to it.\n",
         file.c_str());
@@ -72,7 +72,7 @@ Result<void> create_own_identity(const IdentityOptions& options, const distribut
     HOLDFAST_TRY(const auto key, distributed::read_enr_key(folder.path));
     const NodeLinkOptions link{.node = folder.node, .urls = options.urls, .fault_model = options.fault_model};
     HOLDFAST_TRY(make_link(link, folder.lock, key, wall_now(), folder.path));
-    std::printf("Send %s to the operators of all other nodes; it contains no secrets.\n", file.c_str());
+    print_format("Send %s to the operators of all other nodes; it contains no secrets.\n", file.c_str());
     return success();
 }
 
@@ -109,8 +109,8 @@ Result<void> set_listen_address(const std::string& address, const distributed::N
     if (own == nodes.end()) return failure(ErrorCode::kInvalidArgument, "listen: this node has no URL yet: give --url too");
     HOLDFAST_TRY(const net::Endpoint endpoint, distributed::parse_listen_address(address, own->tls()));
     HOLDFAST_TRY(distributed::write_listen_file(folder.path, endpoint));
-    std::printf("From its next start this node listens on %s. Its peers still connect to %s.\n", endpoint.text().c_str(),
-                own->urls.front().c_str());
+    print_format("From its next start this node listens on %s. Its peers still connect to %s.\n", endpoint.text().c_str(),
+                 own->urls.front().c_str());
     return success();
 }
 
@@ -196,7 +196,7 @@ int run_distributed_identity(const Words& words) {
     if (!options.urls.empty() || !operands.empty()) {
         const auto report = join(folder.value(), operands);
         if (!report) return fail(kIdentityProgram, report.error().message);
-        std::fputs(report.value().c_str(), stdout);
+        print_text(report.value());
     }
     if (options.listen.empty()) return kExitDone;
     const auto written = set_listen_address(options.listen, folder.value());

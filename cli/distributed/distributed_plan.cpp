@@ -1,6 +1,5 @@
 // `holdfast distributed plan`.
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 
 #include "cli/ask.hpp"
@@ -9,6 +8,7 @@
 #include "cli/distributed/partial_signing.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/dkg/ceremony.hpp"
@@ -168,7 +168,7 @@ int run_distributed_plan(const Words& words) {
     if (!plan) return fail(kPlanProgram, plan.error().message);
     if (const auto written = write_private_file(options.to, distributed::render_plan(plan.value())); !written)
         return fail(kPlanProgram, written.error().message);
-    std::printf(
+    print_format(
         "Send %s to all %zu operators; it contains no secrets. Its fingerprint:\n  %s\n"
         "Each operator then runs, with the folder of their identity:\n  holdfast distributed generate FOLDER --plan %s%s\n%s",
         options.to.c_str(), plan.value().nodes.size(), distributed::fingerprint(distributed::plan_hash(plan.value())).c_str(),

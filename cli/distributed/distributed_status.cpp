@@ -7,6 +7,7 @@
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/node_requests.hpp"
 #include "cli/screen.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/p2p/http_transport.hpp"
@@ -153,7 +154,7 @@ int show_status(const TransportSettings& settings, const NodeResponses& all, boo
     const int code = summary.signers < needed || summary.duties_failing || own_stops ? kExitFailed : kExitDone;
     if (json) {
         if (!own.view) return fail(kStatusProgram, "this node does not respond: " + own.error);
-        std::fputs(distributed::render_nodes_view(*own.view).c_str(), stdout);
+        print_json(distributed::render_nodes_view(*own.view));
         return code;
     }
     Screen screen;
@@ -165,7 +166,7 @@ int show_status(const TransportSettings& settings, const NodeResponses& all, boo
     screen.line(std::to_string(views.size()) + " of " + std::to_string(all.size()) + " nodes respond, " +
                     std::to_string(summary.signers) + " can sign; " + std::to_string(needed) + " are needed to sign",
                 code == kExitDone ? Tone::kPlain : Tone::kBad);
-    std::fputs(screen.text(find_terminal().colours).c_str(), stdout);
+    print_styled(screen.text(find_terminal().colours));
     return code;
 }
 
@@ -186,7 +187,7 @@ int run_distributed_status(const Words& words) {
     const auto settings = distributed::read_transport_settings(folder.value());
     if (!settings) return fail(kStatusProgram, settings.error().message);
     if (const auto newest = distributed::check_not_superseded(operands.front()); !newest)
-        std::fprintf(stderr, "warning: %s\n", newest.error().message.c_str());
+        print_error_format("warning: %s\n", newest.error().message.c_str());
     return show_status(settings.value(), request_views(settings.value()), json);
 }
 

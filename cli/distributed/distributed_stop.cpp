@@ -1,5 +1,4 @@
 // `holdfast distributed stop`.
-#include <cstdio>
 #include <filesystem>
 
 #include "cli/distributed/distributed_commands.hpp"
@@ -9,6 +8,7 @@
 #include "cli/prompter.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/operations/registration_store.hpp"
@@ -21,9 +21,9 @@ namespace {
 constexpr const char* kStopProgram = "holdfast distributed stop";
 
 Result<void> agree_to_stop(const std::string& folder, bool yes) {
-    std::fprintf(stderr,
-                 "This stops the shares in %s permanently. First make sure that the new shares are complete on all machines.\n",
-                 folder.c_str());
+    print_error_format(
+        "This stops the shares in %s permanently. First make sure that the new shares are complete on all machines.\n",
+        folder.c_str());
     return confirm_by_typing("stop", yes);
 }
 
@@ -77,7 +77,7 @@ int report_stop(const Stop& stop, const distributed::NodeFolder& folder, const C
              [&stop](JsonWriter& json) { json.member("letter", stop.file); });
     if (connection.json || stop.file.empty()) return code;
     const auto threshold = static_cast<unsigned long long>(folder.lock.definition.threshold);
-    std::printf(
+    print_format(
         "\nNode %zu has stopped permanently. Send its stop receipt, %s, to all operators; it contains no secrets.\n"
         "Each new node needs the receipts of %llu of the %zu old nodes:\n  holdfast distributed take NEWFOLDER %s ...\n"
         "\nOnce the new cluster attests, and not before, destroy the old shares: delete %s and every backup of it.\n"

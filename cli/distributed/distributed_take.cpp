@@ -1,5 +1,4 @@
 // `holdfast distributed take`.
-#include <cstdio>
 
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/handover.hpp"
@@ -8,6 +7,7 @@
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/operations/registration_store.hpp"
 #include "shared/distributed/reshare/past_shares.hpp"
@@ -82,10 +82,9 @@ void declare(OptionSet& set, TakeArguments& arguments) {
 Result<HistoryImport> take(const TakeArguments& arguments, const std::string& path, const Words& files) {
     HOLDFAST_TRY(const distributed::NodeFolder folder, distributed::open_node_folder(path));
     if (arguments.no_receipts) {
-        std::fputs(
+        print_error_text(
             "Any other cluster or client that can sign for these validators must have stopped permanently. Otherwise they will "
-            "be slashed.\n",
-            stderr);
+            "be slashed.\n");
         HOLDFAST_TRY(confirm_by_typing("take", arguments.yes));
         HOLDFAST_TRY(take_overrides_beside(folder, arguments.old_lock));
         return import_safe_floor(arguments.connection, folder);
@@ -128,12 +127,12 @@ int run_distributed_take(const Words& words) {
                           "A quorum has the data, so nothing that conflicts with it can be signed.",
                           [&taken](JsonWriter& json) { json.member("said", taken.value().summary); });
     if (connection.json || code == kExitFailed) return code;
-    std::printf("\n%s\nYou can now start this node's instance: --dv-node-dir %s\n", taken.value().summary.c_str(),
-                shell_word(folder).c_str());
+    print_format("\n%s\nYou can now start this node's instance: --dv-node-dir %s\n", taken.value().summary.c_str(),
+                 shell_word(folder).c_str());
     if (!arguments.dropped.keys.empty()) {
         print_text("Keep the old shares until the dropped validators have exited, or their keys are safe elsewhere.\n");
     } else if (!operands.empty()) {
-        std::printf(
+        print_format(
             "Once the new cluster attests, every old operator must destroy the old shares: %s in the old folder, and its "
             "backups.\nA threshold of old shares still reveals the validator keys.\n",
             distributed::kKeystoreFolder);

@@ -1,7 +1,6 @@
 // `holdfast distributed test`.
 #include <algorithm>
 #include <cmath>
-#include <cstdio>
 #include <utility>
 
 #include "cli/ask.hpp"
@@ -10,6 +9,7 @@
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/node_requests.hpp"
 #include "cli/request_loop.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/base/text.hpp"
@@ -163,7 +163,7 @@ Result<void> test_cluster(const std::string& path, const std::vector<std::string
     }
     print_cluster_summary(folder.lock, folder.path);
     list.print_unverified();
-    if (relays.empty()) std::puts("No relays were tested. If the nodes use MEV-Boost, give --relays.");
+    if (relays.empty()) print_line("No relays were tested. If the nodes use MEV-Boost, give --relays.");
     return success();
 }
 

@@ -1,10 +1,10 @@
 #include "cli/distributed/partial_signing.hpp"
 
-#include <cstdio>
 #include <filesystem>
 #include <set>
 
 #include "cli/exits/exit_output.hpp"
+#include "shared/base/output.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/lock/lock_check.hpp"
 #include "shared/distributed/partial_signatures/share_keys.hpp"
@@ -103,7 +103,7 @@ std::filesystem::path folder_of_lock(const std::string& path) {
 }
 
 void report_lines(const char* label, const std::vector<std::string>& lines) {
-    for (const std::string& line : lines) std::fprintf(stderr, "%s: %s\n", label, line.c_str());
+    for (const std::string& line : lines) print_error_format("%s: %s\n", label, line.c_str());
 }
 
 }  // namespace holdfast::cli

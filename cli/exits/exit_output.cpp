@@ -1,13 +1,13 @@
 #include "cli/exits/exit_output.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 
 #include "cli/exits/exit_publishing.hpp"
 #include "cli/prompter.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/net/url.hpp"
 
@@ -84,10 +84,7 @@ void ExitOutput::check(Problems& problems) const {
     }
 }
 
-void ExitOutput::inform(const std::string& text) const {
-    std::fputs(text.c_str(), print ? stderr : stdout);
-    std::fflush(stdout);
-}
+void ExitOutput::inform(const std::string& text) const { (print ? print_error_text : print_text)(text); }
 
 Result<void> ExitOutput::confirm(std::size_t validators, const std::string& action) const {
     return confirm_by_typing("exit", yes, action + " of " + validator_count(validators));
@@ -95,7 +92,7 @@ Result<void> ExitOutput::confirm(std::size_t validators, const std::string& acti
 
 int ExitOutput::store(const std::vector<ethereum::SignedVoluntaryExit>& exits) const {
     const std::string text = render_exits(exits);
-    if (print) std::fputs(text.c_str(), stdout);
+    if (print) print_text(text);
     if (path.empty()) return kExitDone;
     if (is_folder_name(path)) return store_in_folder(*this, exits);
     if (const auto written = write_private_file(path, text); !written) return fail(program, written.error().message);
@@ -106,7 +103,7 @@ int ExitOutput::store(const std::vector<ethereum::SignedVoluntaryExit>& exits) c
 
 int ExitOutput::publish(const std::vector<ethereum::SignedVoluntaryExit>& exits) const {
     const ExitDelivery delivery = publish_exits(beacon_nodes, exits, timeout);
-    for (const std::string& refusal : delivery.refusals) std::fprintf(stderr, "%s\n", refusal.c_str());
+    for (const std::string& refusal : delivery.refusals) print_error_format("%s\n", refusal.c_str());
     const auto accepted = static_cast<std::size_t>(std::ranges::count(delivery.accepted, true));
     if (accepted == 0) return fail(program, "no beacon node accepted an exit");
     inform("The exits of " + std::to_string(accepted) + " of " + validator_count(exits.size()) +

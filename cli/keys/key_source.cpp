@@ -1,13 +1,13 @@
 #include "cli/keys/key_source.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <set>
 
 #include "cli/keys/deposit_data.hpp"
 #include "cli/keys/key_copies.hpp"
 #include "cli/new_address.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/text.hpp"
 
 namespace holdfast::cli {
@@ -164,13 +164,13 @@ void warn_of_fee_recipient_files(const duties::ValidatorRegistry& target, const 
     const auto own = static_cast<std::size_t>(
         std::ranges::count_if(load.settings, [](const auto& entry) { return entry.second.fee_recipient.has_value(); }));
     if (!load.fee_recipient_files.empty()) {
-        std::fprintf(stderr,
-                     "warning: %s is NOT followed: its address is copied once; see \"Rocket Pool\" in "
-                     "docs/operate/keys.md\n",
-                     load.fee_recipient_files.begin()->second.c_str());
+        print_error_format(
+            "warning: %s is NOT followed: its address is copied once; see \"Rocket Pool\" in "
+            "docs/operate/keys.md\n",
+            load.fee_recipient_files.begin()->second.c_str());
     } else if (own > 0 && !target.fee_recipient_files().empty()) {
-        std::fprintf(
-            stderr, "warning: %zu keys have their own fee recipient, which overrides the instance's fee-recipient-file\n", own);
+        print_error_format(
+            "warning: %zu keys have their own fee recipient, which overrides the instance's fee-recipient-file\n", own);
     }
 }
 

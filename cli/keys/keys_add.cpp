@@ -1,6 +1,5 @@
 // `holdfast keys add`: gives keys to the running instance, which passes them on to the other one.
 #include <algorithm>
-#include <cstdio>
 #include <set>
 
 #include "cli/keys/installed_keys.hpp"
@@ -13,6 +12,7 @@
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log_format.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/signing/folder_use.hpp"
@@ -163,12 +163,12 @@ int report_addition(const KeySource& options, const LocalInstance& instance, con
             json.count("known", addition.known);
             json.count("failed", addition.errors.size());
         });
-        std::fputs(json.take_line().c_str(), stdout);
+        print_json(json.take_line());
     } else {
-        std::printf("Added %s at %s; %zu already present.\n", count_text(addition.added.size(), "key").c_str(),
-                    LocalInstance::confirmed(addition.last_response).c_str(), addition.known);
+        print_format("Added %s at %s; %zu already present.\n", count_text(addition.added.size(), "key").c_str(),
+                     LocalInstance::confirmed(addition.last_response).c_str(), addition.known);
         if (!addition.added.empty()) {
-            std::printf(
+            print_text(
                 "New keys sign after the doppelganger check of two to three epochs, if it is on. No other client may ever run "
                 "with them.\n");
         }

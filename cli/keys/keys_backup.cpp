@@ -1,6 +1,5 @@
 // `holdfast keys backup`.
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 
 #include "cli/keys.hpp"
@@ -13,6 +12,7 @@
 #include "cli/protector_probe.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 
@@ -108,10 +108,10 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
     if (options.connection.json) {
         JsonWriter json;
         json.object([&] { json.count("keys", count.value()); });
-        std::fputs(json.take_line().c_str(), stdout);
+        print_json(json.take_line());
         return kExitDone;
     }
-    std::printf(
+    print_format(
         "Copied %s to %s, with passwords%s.\n"
         "Anyone who can read this folder can sign with the keys: keep it private.\n"
         "The instance's defaults are not included: set fee-recipient, fee-recipient-file and proposer-settings again.\n"
@@ -120,7 +120,7 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
         count_text(count.value(), "key").c_str(), options.to.c_str(),
         options.without_history ? "" : " and slashing-protection data", options.to.c_str());
     if (!options.without_history) {
-        std::printf(
+        print_text(
             "The backup does not cover anything signed from now on. If the current protectors are lost too, wait two\n"
             "epochs after the last attestation before signing with the copies.\n");
     }

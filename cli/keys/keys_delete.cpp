@@ -1,6 +1,5 @@
 // `holdfast keys delete`.
 #include <algorithm>
-#include <cstdio>
 
 #include "cli/keys.hpp"
 #include "cli/keys/installed_keys.hpp"
@@ -15,6 +14,7 @@
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log_format.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 #include "shared/signing/folder_use.hpp"
@@ -197,14 +197,14 @@ std::string describe_removal(const Installation& installation, const RemovalPlan
 }
 
 void print_delete_advice(const DeleteOptions& options, const RemovalPlan& plan, const Removal& removal) {
-    std::printf(
+    print_format(
         "\nTo use them with another client:\n"
         "  1. Import %s/%s into it.\n"
         "  2. Import the keys, and set their fee recipients.\n"
         "  3. Start it no earlier than epoch %s.\n",
         plan.to.c_str(), kCopiedHistoryFile, std::to_string(removal.first_safe_epoch).c_str());
     if (plan.used.keys.empty()) return;
-    std::printf(
+    print_format(
         "To restore them here, first stop every other client that has used them, remove them from it, and import its\n"
         "slashing-protection data with `holdfast protection import`. Otherwise the validators can be slashed.\n"
         "Then run:\n"
@@ -240,7 +240,7 @@ Result<int> delete_keys(const DeleteOptions& options, const Words& operands) {
             json.count("first_safe_epoch", removal.first_safe_epoch);
             if (!plan.unused.keys.empty()) json.member("disabled_folder", plan.unused_folder().string());
         });
-        std::fputs(json.take_line().c_str(), stdout);
+        print_json(json.take_line());
         if (!plan.unused.keys.empty())
             print_warning("keys that were disabled, deleted or halted earlier are in " + plan.unused_folder().string());
     } else {

@@ -1,6 +1,5 @@
 // `holdfast keys import`.
 #include <algorithm>
-#include <cstdio>
 
 #include "cli/keys/installed_keys.hpp"
 #include "cli/keys/key_choice.hpp"
@@ -8,6 +7,7 @@
 #include "cli/keys/key_source.hpp"
 #include "cli/keys/keys_commands.hpp"
 #include "cli/protection/history.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 #include "shared/signing/folder_use.hpp"
@@ -55,10 +55,10 @@ std::vector<MemberOutcome> send_to_protectors(const KeyImportOptions& options, c
 void warn_of_target(const duties::ValidatorRegistry& target, const signing::KeystoreLoad& load) {
     for (const PublicKey& key : load.loaded.keys) {
         if (target.status(key) != duties::KeyStatus::kDeleted) continue;
-        std::fprintf(stderr,
-                     "warning: %s was deleted through the Keymanager API or `holdfast keys delete`, and signs only after "
-                     "`holdfast keys add`\n",
-                     to_hex(key).c_str());
+        print_error_format(
+            "warning: %s was deleted through the Keymanager API or `holdfast keys delete`, and signs only after "
+            "`holdfast keys add`\n",
+            to_hex(key).c_str());
     }
     warn_of_fee_recipient_files(target, load);
 }
@@ -71,7 +71,7 @@ int apply_import(const KeyImportOptions& options, const signing::KeystoreLoad& l
     if (!outcomes.empty()) print_import_text(options, "\n" + render_table(outcomes));
     if (send_code == kExitFailed) {
         const MoreJson none = [](JsonWriter& json) { json.count("added", 0); };
-        if (options.connection.json) std::fputs(render_json(outcomes, none).c_str(), stdout);
+        if (options.connection.json) print_json(render_json(outcomes, none));
         return fail(kImportProgram,
                     "no keys were imported: the slashing-protection data did not reach a quorum of protectors. Check `holdfast "
                     "protection status` and retry");
@@ -86,7 +86,7 @@ int apply_import(const KeyImportOptions& options, const signing::KeystoreLoad& l
             json.count("added", stored.value().added);
             json.count("known", stored.value().known);
         };
-        std::fputs(render_json(outcomes, counts).c_str(), stdout);
+        print_json(render_json(outcomes, counts));
         return send_code;
     }
     print_import_text(options, "\nImported " + added + (added == "1" ? " new key into " : " new keys into ") + options.to +

@@ -1,5 +1,4 @@
 // `holdfast keys list`.
-#include <cstdio>
 #include <string>
 #include <vector>
 
@@ -7,6 +6,7 @@
 #include "cli/keys/keys_commands.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 #include "shared/distributed/duties/cluster_validators.hpp"
@@ -119,7 +119,7 @@ int run_keys_list(const Words& words) {
     const Result<void> added = add_cluster_settings(choice.keystores, data_dir, installation.value());
     if (!added) return fail(kListProgram, added.error().message);
     warn_not_included(installation.value().omissions());
-    std::fputs((json ? json_of(installation.value()) : without_controls(table_of(installation.value()))).c_str(), stdout);
+    json ? print_json(json_of(installation.value())) : print_text(table_of(installation.value()));
     return kExitDone;
 }
 

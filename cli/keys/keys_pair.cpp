@@ -1,10 +1,10 @@
 // `holdfast keys pair`.
-#include <cstdio>
 #include <filesystem>
 #include <string>
 
 #include "cli/keys/installed_keys.hpp"
 #include "cli/keys/keys_commands.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/signing/keymanager/key_files.hpp"
 #include "shared/signing/keymanager/pairing_key.hpp"
@@ -33,15 +33,15 @@ Result<void> pair_keys(const std::filesystem::path& store, const std::string& pa
     }
     if (!own) return own.error();
     if (partner.empty()) {
-        std::printf("To pair the other instance with this one, run on its machine:\n  holdfast keys pair %s\n",
-                    own.value().public_key().c_str());
+        print_format("To pair the other instance with this one, run on its machine:\n  holdfast keys pair %s\n",
+                     own.value().public_key().c_str());
         return success();
     }
     if (partner == own.value().public_key()) {
         return failure(ErrorCode::kInvalidArgument, "this is the instance's own key; run the command on the other machine");
     }
     HOLDFAST_TRY(keymanager::approve_pairing_key(store, partner));
-    std::printf(
+    print_text(
         "Approved. At its next contact, within a minute, the instance with that key replaces the previous partner and "
         "receives\n"
         "the keystores of the Keymanager API.\n");

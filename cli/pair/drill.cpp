@@ -1,6 +1,5 @@
 // holdfast drill
 #include <algorithm>
-#include <cstdio>
 
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/instance_commands.hpp"
@@ -8,6 +7,7 @@
 #include "cli/screen.hpp"
 #include "healthcheck/endpoint.hpp"
 #include "shared/base/json_tree.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -55,8 +55,7 @@ void show_slot(const Json::Value& line, std::uint64_t number, std::uint64_t of) 
     if (primary.isObject()) text += ", " + text_in(primary, "attested") + " attested";
     if (!note.empty()) text += "; " + note;
     screen.line(std::move(text), same ? Tone::kPlain : Tone::kBad);
-    std::fputs(screen.text(find_terminal().colours).c_str(), stdout);
-    std::fflush(stdout);
+    print_styled(screen.text(find_terminal().colours));
 }
 
 // False when there is nothing more to read.
@@ -68,8 +67,7 @@ bool take(std::string_view text, std::uint64_t of, bool json, Sums& sums) {
         return false;
     }
     if (json) {
-        std::printf("%.*s\n", static_cast<int>(text.size()), text.data());
-        std::fflush(stdout);
+        print_json(std::string{text} + "\n");
     }
     sums.done = bool_in(line.value(), "done");
     if (sums.done) return false;
@@ -93,8 +91,8 @@ int conclude(const Sums& sums, const Result<void>& ended, std::uint64_t slots, b
     const std::uint64_t counted = sums.slots - sums.skipped;
     if (counted == 0) return fail(kProgram, "nothing was compared, because no slot had a duty; repeat with --slots 64");
     if (!json) {
-        std::printf("%llu of %llu slots match the primary\n", static_cast<unsigned long long>(sums.same),
-                    static_cast<unsigned long long>(counted));
+        print_format("%llu of %llu slots match the primary\n", static_cast<unsigned long long>(sums.same),
+                     static_cast<unsigned long long>(counted));
     }
     return sums.same == counted ? kExitDone : kExitFailed;
 }

@@ -9,6 +9,7 @@
 #include "healthcheck/page/wording.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/time_text.hpp"
 
@@ -45,7 +46,7 @@ int print_outcome(bool done, const std::string& message) {
         text.member("done", done);
         text.member("message", message);
     });
-    std::fputs(text.take_line().c_str(), stdout);
+    print_json(text.take_line());
     return done ? kExitDone : kExitFailed;
 }
 
@@ -74,8 +75,7 @@ public:
         char since[32];
         std::snprintf(since, sizeof since, "+%.1f s  ", to_ms(elapsed()) / 1000);
         screen.line(clock_text(client_.clock().now(), client_.clock().now()) + "  " + since + healthcheck::plain_text(text));
-        std::fputs(screen.text(false).c_str(), stdout);
-        std::fflush(stdout);
+        print_text(screen.text(false));
     }
     // The exit codes.
     int done(const std::string& text) {
@@ -173,7 +173,7 @@ int print_response(const char* program, bool json, const Result<std::string>& sa
     if (json) return print_outcome(true, said.value());
     Screen screen;
     screen.line(said.value());
-    std::fputs(screen.text(false).c_str(), stdout);
+    print_text(screen.text(false));
     return kExitDone;
 }
 

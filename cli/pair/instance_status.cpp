@@ -1,5 +1,4 @@
 // holdfast status
-#include <cstdio>
 
 #include <list>
 
@@ -8,6 +7,7 @@
 #include "cli/pair/status_text.hpp"
 #include "cli/protection/witness_status.hpp"
 #include "shared/base/json_tree.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -75,15 +75,14 @@ public:
         const Screen screen = show(seen_, clock().now(), verbose_);
         const std::string text = redraw && terminal.is_one ? screen.frame(terminal.colours, terminal.columns, terminal.rows)
                                                            : screen.text(terminal.colours);
-        std::fputs(text.c_str(), stdout);
-        std::fflush(stdout);
+        print_styled(text);
     }
     [[nodiscard]] const std::vector<SeenInstance>& seen() const { return seen_; }
     // Until whoever looks has enough.
     int for_ever() {
-        if (find_terminal().is_one) std::fputs("\x1b[2J", stdout);
+        if (find_terminal().is_one) print_styled("\x1b[2J");
         SteadyTime due = clock().steady();
-        while (std::ferror(stdout) == 0) {
+        while (!output_failed()) {
             look_all(kWatchLimit);
             print(true);
             const SteadyTime now = clock().steady();
@@ -101,11 +100,11 @@ private:
     Clock& clock() { return clients_.front().clock(); }
 };
 
-int print_json(const std::vector<InstanceAddress>& addresses) {
+int print_status_json(const std::vector<InstanceAddress>& addresses) {
     InstanceClient client{addresses.front()};
     const auto body = client.get("/status", kLimit);
     if (!body) return fail(kProgram, body.error().message);
-    std::puts(body.value().c_str());
+    print_json(body.value() + "\n");
     return kExitDone;
 }
 
@@ -134,7 +133,7 @@ int run_status(const Words& words) {
     });
     std::vector<InstanceAddress> addresses;
     if (const auto code = read_instance_words(set, kProgram, words, options, addresses)) return *code;
-    if (json) return print_json(addresses);
+    if (json) return print_status_json(addresses);
     Watch view{addresses, verbose};
     if (watch) return view.for_ever();
     view.look_all(kLimit);

@@ -1,8 +1,8 @@
 // holdfast report
-#include <cstdio>
 
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/instance_commands.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -45,7 +45,7 @@ int run_report(const Words& words) {
                                  "Recording begins when the instance restarts");
     }
     if (!body) return fail(kReport, body.error().message);
-    std::fputs(body.value().c_str(), stdout);
+    print_json(body.value());
     return kExitDone;
 }
 

@@ -1,7 +1,6 @@
 // `holdfast validators`.
 #include <json/value.h>
 
-#include <cstdio>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,6 +11,7 @@
 #include "cli/text_table.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/net/url.hpp"
@@ -144,7 +144,7 @@ std::string listing_table(const ValidatorListing& listing, bool filtered) {
 int print_one_validator(InstanceClient& client, const std::string& id, bool json) {
     const Result<std::string> body = client.get("/validators/" + id + (json ? "?form=json" : "?form=text"), kValidatorsTimeout);
     if (!body) return fail(kValidatorsProgram, body.error().message);
-    std::fputs(body.value().c_str(), stdout);
+    print_json(body.value());
     return kExitDone;
 }
 
@@ -194,7 +194,7 @@ int run_validators(const Words& words) {
     if (!operands.empty()) return print_one_validator(client, operands.front(), json);
     const Result<ValidatorListing> listing = fetch_validators(client, filter);
     if (!listing) return fail(kValidatorsProgram, listing.error().message);
-    std::fputs((json ? listing_json(listing.value()) : listing_table(listing.value(), !filter.empty())).c_str(), stdout);
+    json ? print_json(listing_json(listing.value())) : print_text(listing_table(listing.value(), !filter.empty()));
     return kExitDone;
 }
 

@@ -1,12 +1,12 @@
 #include "cli/protection/history.hpp"
 
 #include <cerrno>
-#include <cstdio>
 #include <fstream>
 #include <new>
 #include <set>
 #include <system_error>
 
+#include "shared/base/output.hpp"
 #include "shared/base/progress.hpp"
 #include "shared/base/text.hpp"
 #include "shared/protection/interchange.hpp"
@@ -135,7 +135,7 @@ Problems report_findings(const protection::ImportFindings& findings, bool allow_
                            to_hex(findings.halted.front()) + "` to let it sign here" +
                            (findings.halted.size() > 1 ? "; `holdfast protection halts` lists the others" : ""));
     }
-    for (const std::string& message : messages) std::fprintf(stderr, "warning: %s\n", message.c_str());
+    for (const std::string& message : messages) print_error_format("warning: %s\n", message.c_str());
     return {};
 }
 
@@ -153,8 +153,7 @@ void warn_of_lockout(const Connection& connection) {
     for (const auto& reply :
          ask_all(connection.cluster, connection.tls, protection::status_call(connection.cluster), options)) {
         if (!reply.value.lagging_source) continue;
-        std::fprintf(
-            stderr,
+        print_error_format(
             "warning: the chain has justified nothing since epoch %s. Keys that are not signing here now will be locked "
             "out of attesting until it justifies again, or until you run `holdfast protection complete`. That command "
             "does not help a key whose imported record has a later source epoch, even if it is signing here now\n",

@@ -1,12 +1,12 @@
 #include "cli/protection/protection_complete.hpp"
 
-#include <cstdio>
 #include <string>
 #include <vector>
 
 #include "cli/connection.hpp"
 #include "cli/keys.hpp"
 #include "cli/outcome.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -62,7 +62,7 @@ int run_protection_complete(const Words& words) {
         problems.push_back(std::string{"confirm with --nothing-missing that "} + kCompleteStatement + ". " + kCompleteRisk);
     if (!problems.empty()) return complain(kCompleteProgram, problems);
 
-    std::fprintf(stderr, "warning: you have stated that %s. %s.\n", kCompleteStatement, kCompleteRisk);
+    print_error_format("warning: you have stated that %s. %s.\n", kCompleteStatement, kCompleteRisk);
     std::vector<MemberOutcome> outcomes;
     for (const auto& reply :
          ask_all(connection.cluster, connection.tls, protection::complete_call(request, all), {.retry_for = connection.wait})) {

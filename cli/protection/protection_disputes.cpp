@@ -1,10 +1,10 @@
 #include "cli/protection/protection_disputes.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <utility>
 
 #include "cli/outcome.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/protection/stops/dispute_messages.hpp"
 
@@ -73,7 +73,7 @@ int run_protection_disputes(const Words& words) {
     const int code = exit_code(known.outcomes, connection.cluster.quorum);
     const MoreJson more = [&known](JsonWriter& json) { write_disputes(json, known.disputes.all()); };
     const std::string text = connection.json ? render_json(known.outcomes, more) : disputes_text(known, code != kExitFailed);
-    std::fputs(text.c_str(), stdout);
+    (connection.json ? print_json : print_text)(text);
     return code;
 }
 
@@ -94,8 +94,8 @@ int run_protection_dismiss(const Words& words) {
     const Dispute* found = known.disputes.of(operands.front());
     if (found == nullptr || found->state == Dispute::State::kResolved) {
         const bool quorum_answered = exit_code(known.outcomes, connection.cluster.quorum) != kExitFailed;
-        std::fprintf(stderr, "%s: found no open dispute of instance %s\n%s", kProgram, operands.front().c_str(),
-                     disputes_text(known, quorum_answered).c_str());
+        print_error_format("%s: found no open dispute of instance %s\n%s", kProgram, operands.front().c_str(),
+                           disputes_text(known, quorum_answered).c_str());
         return kExitFailed;
     }
     Dispute dismissed = *found;
@@ -104,7 +104,7 @@ int run_protection_dismiss(const Words& words) {
         tell(exchange_with_protectors(connection, {dismissed}).outcomes, connection.cluster.quorum, connection.json,
              "A quorum has recorded the dismissal; the instances pass it on to the other protectors.");
     if (code != kExitFailed && !connection.json) {
-        std::printf(
+        print_format(
             "Instance %s still cannot attest while its own beacon nodes disagree. If it is on duty, move duty to the other "
             "instance with `holdfast failover` or `holdfast failback`.\n",
             dismissed.witness.c_str());

@@ -1,5 +1,4 @@
 // `holdfast protection import` and `export`.
-#include <cstdio>
 #include <filesystem>
 
 #include "cli/connection.hpp"
@@ -11,6 +10,7 @@
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 #include "shared/protection/interchange.hpp"
@@ -34,7 +34,7 @@ int import_file(const Connection& connection, const std::string& file, bool allo
     if (!problems.empty()) return complain(kProgram, problems);
     const std::vector<MemberOutcome> outcomes = send_history(connection, history.value());
     const std::size_t count = history.value().entries.size();
-    if (!connection.json) std::printf("%s in %s\n\n", count_text(count, "validator").c_str(), file.c_str());
+    if (!connection.json) print_format("%s in %s\n\n", count_text(count, "validator").c_str(), file.c_str());
     return tell(outcomes, connection.cluster.quorum, connection.json,
                 "A quorum has imported the file, so nothing that conflicts with it can be signed.", count_of_validators(count));
 }
@@ -77,7 +77,8 @@ int export_to(const ExportWish& wish, const std::string& file) {
     const int code = exit_code(outcomes, enough);
     const std::string table = render_table(outcomes);
     if (code == kExitFailed && !wish.allow_partial) {
-        std::fputs(wish.connection.json ? render_json(outcomes).c_str() : table.c_str(), file == "-" ? stderr : stdout);
+        if (wish.connection.json) (file == "-" ? print_error_json : print_json)(render_json(outcomes));
+        if (!wish.connection.json) (file == "-" ? print_error_text : print_text)(table);
         return fail(kProgram, "at least " + std::to_string(enough) + " of " + std::to_string(cluster.members.size()) +
                                   " protectors must respond; otherwise approved messages could be missing. Nothing was written "
                                   "(--allow-partial writes the file anyway)" +
@@ -85,22 +86,22 @@ int export_to(const ExportWish& wish, const std::string& file) {
     }
     const std::string text = protection::render_interchange(merged.all(), cluster.chain.genesis_validators_root) + "\n";
     if (file == "-") {
-        if (code != kExitDone) std::fputs(table.c_str(), stderr);
-        if (std::fputs(text.c_str(), stdout) < 0 || std::fflush(stdout) != 0)
-            return fail(kProgram, "cannot write to standard output");
+        if (code != kExitDone) print_error_text(table);
+        print_json(text);
+        if (output_failed()) return fail(kProgram, "cannot write to standard output");
         return code;
     }
     if (const auto written = write_private_file(file, text); !written) return fail(kProgram, written.error().message);
     if (wish.connection.json) {
-        std::fputs(render_json(outcomes, count_of_validators(merged.all().size())).c_str(), stdout);
+        print_json(render_json(outcomes, count_of_validators(merged.all().size())));
         return code;
     }
-    std::printf(
+    print_format(
         "%s\n"
         "Exported %s to %s. The file does not cover anything signed from now on: stop your\n"
         "validator clients before the export, or halt the validators that you are moving.\n",
         table.c_str(), count_text(merged.all().size(), "validator").c_str(), file.c_str());
-    if (code == kExitFailed) std::printf("The file may lack the latest approvals: too few protectors responded.\n");
+    if (code == kExitFailed) print_text("The file may lack the latest approvals: too few protectors responded.\n");
     return code;
 }
 

@@ -1,6 +1,5 @@
 // `holdfast protection halts`.
 #include <algorithm>
-#include <cstdio>
 #include <map>
 #include <utility>
 
@@ -8,6 +7,7 @@
 #include "cli/protection/protection_commands.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/random.hpp"
 #include "shared/base/text.hpp"
@@ -181,14 +181,14 @@ int run_protection_halts(const Words& words) {
     int code = exit_code(halts.outcomes, connection.cluster.quorum);
     if (code == kExitDone && !same) code = kExitPartly;
     if (connection.json) {
-        std::fputs(render_json(halts.outcomes, [&](JsonWriter& json) { write_halts(json, halts); }).c_str(), stdout);
+        print_json(render_json(halts.outcomes, [&](JsonWriter& json) { write_halts(json, halts); }));
         return code;
     }
     std::string text = list_of(halts);
     for (const MemberOutcome& outcome : halts.outcomes) {
         if (!outcome.done) text += "! " + outcome.member + ": " + outcome.sentence + "\n";
     }
-    std::fputs(text.c_str(), stdout);
+    print_text(text);
     return code;
 }
 

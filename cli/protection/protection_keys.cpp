@@ -1,6 +1,5 @@
 // `holdfast protection enrol`, `halt` and `lift`.
 #include <algorithm>
-#include <cstdio>
 #include <iterator>
 #include <optional>
 #include <set>
@@ -13,6 +12,7 @@
 #include "cli/protection/history.hpp"
 #include "cli/protection/protection_commands.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 
@@ -106,14 +106,14 @@ LiftPlan plan_lift_of_all(const Halts& halts) {
 }
 
 void print_lift_plan(const LiftPlan& plan) {
-    if (!plan.ending.empty()) std::puts("Lifting:");
+    if (!plan.ending.empty()) print_line("Lifting:");
     for (const protection::HaltRecord& halt : plan.ending) {
-        std::printf("  %s: %s\n", count_text(halt.keys.size(), "key").c_str(), describe(halt).c_str());
+        print_format("  %s: %s\n", count_text(halt.keys.size(), "key").c_str(), describe(halt).c_str());
         if (protection::is_permanent(halt.reason))
-            std::puts("  ! If another client still signs for such a validator, it will be slashed.");
+            print_line("  ! If another client still signs for such a validator, it will be slashed.");
     }
-    if (!plan.kept.empty()) std::printf("Not lifted by --all:\n%s", explain_halts(plan.kept).c_str());
-    if (!plan.ending.empty() || !plan.kept.empty()) std::puts("");
+    if (!plan.kept.empty()) print_format("Not lifted by --all:\n%s", explain_halts(plan.kept).c_str());
+    if (!plan.ending.empty() || !plan.kept.empty()) print_line("");
 }
 
 bool may_lift_shares(const KeysOptions& options, const LiftPlan& plan) {
@@ -155,7 +155,7 @@ int run_protection_halt(const Words& words) {
                           "A quorum has halted these validators, so they cannot get an approval.",
                           [&unseen](JsonWriter& json) { write_never_seen(json, unseen); });
     if (connection.json) return code;
-    for (const PublicKey& key : unseen) std::printf("! no protector has ever seen %s: check the key\n", to_hex(key).c_str());
+    for (const PublicKey& key : unseen) print_format("! no protector has ever seen %s: check the key\n", to_hex(key).c_str());
     return code;
 }
 
@@ -195,12 +195,11 @@ int run_protection_lift(const Words& words) {
     const int code =
         tell(keys_outcomes(replies, "no longer halted"), connection.cluster.quorum, connection.json, meaning, more);
     if (code == kExitDone && !connection.json)
-        std::puts("A lifted key counts as imported: it resumes after two epochs without activity. No restart is needed.");
+        print_line("A lifted key counts as imported: it resumes after two epochs without activity. No restart is needed.");
     if (may_lift_shares(options, plan)) {
-        std::fputs(
+        print_error_text(
             "If one of these keys is a share stopped by `holdfast distributed stop`, halt it again immediately: new shares "
-            "have replaced it, and signing with both gets the validator slashed.\n",
-            stderr);
+            "have replaced it, and signing with both gets the validator slashed.\n");
     }
     return code;
 }

@@ -1,9 +1,8 @@
 #include "cli/protection/protection_resume.hpp"
 
-#include <cstdio>
-
 #include "cli/connection.hpp"
 #include "cli/outcome.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -46,7 +45,7 @@ int run_protection_resume(const Words& words) {
     }
     if (!problems.empty()) return complain(kResumeProgram, problems);
 
-    std::fprintf(stderr, "warning: you have stated that %s. %s.\n", kResumeStatement, kResumeRisk);
+    print_error_format("warning: you have stated that %s. %s.\n", kResumeStatement, kResumeRisk);
     std::vector<MemberOutcome> outcomes;
     for (const auto& reply : ask_all(connection.cluster, connection.tls, protection::resume_call(connection.head()),
                                      {.retry_for = connection.wait, .members = names})) {
@@ -55,7 +54,7 @@ int run_protection_resume(const Words& words) {
     const std::string text =
         connection.json ? render_json(outcomes)
                         : render_table(outcomes) + "\n`holdfast protection status` shows which protectors are available.\n";
-    std::fputs(text.c_str(), stdout);
+    print_text(text);
     return exit_code(outcomes, connection.cluster.quorum);
 }
 

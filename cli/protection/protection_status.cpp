@@ -10,6 +10,7 @@
 #include "cli/text_table.hpp"
 #include "healthcheck/page/machines.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 #include "shared/base/time_text.hpp"
@@ -202,7 +203,7 @@ int code_of(const Cluster& cluster, const std::vector<ProtectorProbe>& all, cons
     return voting >= cluster.quorum ? kExitPartly : kExitFailed;
 }
 
-void print_json(const std::vector<ProtectorProbe>& all, const Problems& problems) {
+void print_probes_json(const std::vector<ProtectorProbe>& all, const Problems& problems) {
     JsonWriter json;
     json.object([&] {
         json.list("members", all, [&](const ProtectorProbe& seen) {
@@ -215,15 +216,15 @@ void print_json(const std::vector<ProtectorProbe>& all, const Problems& problems
         });
         json.list("problems", problems, [&](const std::string& problem) { json.value(problem); });
     });
-    std::fputs(json.take_line().c_str(), stdout);
+    print_json(json.take_line());
 }
 
-void print_text(const Cluster& cluster, const std::vector<ProtectorProbe>& all, const Problems& problems, WallTime now) {
+void print_probes(const Cluster& cluster, const std::vector<ProtectorProbe>& all, const Problems& problems, WallTime now) {
     std::string text = "cluster " + cluster.name + ", quorum " + std::to_string(cluster.quorum) + " of " +
                        std::to_string(cluster.members.size()) + "\n\n" + table_of(cluster, all, now) + "\n";
     if (problems.empty()) text += "No problems found.\n";
     for (const std::string& problem : problems) text += "! " + problem + "\n";
-    std::fputs(text.c_str(), stdout);
+    print_text(text);
 }
 
 }  // namespace
@@ -243,9 +244,9 @@ int run_protection_status(const Words& words) {
     Problems problems = find_problems(connection.cluster, all, has_only_final_halts(connection, all), now);
     for (const std::string& dispute : find_open_disputes(connection)) problems.push_back(dispute);
     if (connection.json) {
-        print_json(all, problems);
+        print_probes_json(all, problems);
     } else {
-        print_text(connection.cluster, all, problems, now);
+        print_probes(connection.cluster, all, problems, now);
     }
     return code_of(connection.cluster, all, problems);
 }

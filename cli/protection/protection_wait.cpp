@@ -1,11 +1,11 @@
 // `holdfast protection wait`.
 #include <algorithm>
-#include <cstdio>
 #include <utility>
 
 #include "cli/ask.hpp"
 #include "cli/protection/availability.hpp"
 #include "cli/protection/protection_commands.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -50,13 +50,13 @@ int run_protection_wait(const Words& words) {
             }
         }
         if (missing.empty()) break;
-        if (missing != last_printed) std::fprintf(stderr, "%s\n", missing.c_str());
+        if (missing != last_printed) print_error_format("%s\n", missing.c_str());
         if (wall_now() >= end) return fail(kWaitProgram, summary + missing);
         last_printed = std::move(missing);
         pause_for(std::chrono::seconds{1});
     }
-    std::printf("%s\n", names.empty() ? "All protectors are available." : "The named protectors are available.");
-    if (names.empty()) std::fputs("Before you stop an instance's machine, check `holdfast status` there.\n", stderr);
+    print_format("%s\n", names.empty() ? "All protectors are available." : "The named protectors are available.");
+    if (names.empty()) print_error_text("Before you stop an instance's machine, check `holdfast status` there.\n");
     return kExitDone;
 }
 

@@ -1,7 +1,6 @@
 #include "cli/protection/witness_status.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <variant>
 
@@ -9,6 +8,7 @@
 #include "cli/protection/availability.hpp"
 #include "healthcheck/page/machines.hpp"
 #include "healthcheck/restart_advice.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -64,10 +64,10 @@ std::optional<int> run_witness_status(const Words& words) {
         }
     }
     const std::string cost = witness_restart_cost(connection, members, heard);
-    std::printf("This machine runs only a protector. For the validators, run holdfast status on an instance's machine.\n");
-    std::printf("On duty:   %s\n\n", on_duty.empty() ? "NOT CONFIRMED: no instance is known to be on duty" : on_duty.c_str());
-    std::printf("restart: %s%s\n", cost.empty() ? healthcheck::kRestartSafe : healthcheck::kRestartUnsafe,
-                cost.empty() ? "the other protectors are available to every running instance" : cost.c_str());
+    print_text("This machine runs only a protector. For the validators, run holdfast status on an instance's machine.\n");
+    print_format("On duty:   %s\n\n", on_duty.empty() ? "NOT CONFIRMED: no instance is known to be on duty" : on_duty.c_str());
+    print_format("restart: %s%s\n", cost.empty() ? healthcheck::kRestartSafe : healthcheck::kRestartUnsafe,
+                 cost.empty() ? "the other protectors are available to every running instance" : cost.c_str());
     return on_duty.empty() ? kExitFailed : kExitDone;
 }
 

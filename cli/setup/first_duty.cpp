@@ -1,13 +1,13 @@
 #include "cli/setup/first_duty.hpp"
 
 #include <algorithm>
-#include <cstdio>
 
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/status_text.hpp"
 #include "healthcheck/page/wording.hpp"
 #include "shared/base/config.hpp"
 #include "shared/base/json_tree.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/time_text.hpp"
 
 namespace holdfast::cli {
@@ -58,8 +58,7 @@ InstanceProgress first_duty_progress(const InstanceStatus& status) {
 
 void print_timestamped(Clock& clock, const std::string& message) {
     const WallTime now = clock.now();
-    std::printf("%s  %s\n", clock_text(now, now).c_str(), message.c_str());
-    std::fflush(stdout);
+    print_format("%s  %s\n", clock_text(now, now).c_str(), message.c_str());
 }
 
 // Halted keys are held back too, but no wait ends that.

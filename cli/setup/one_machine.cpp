@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <cstdio>
 
 #include "cli/cluster/new_cluster.hpp"
 #include "cli/keys/key_origins.hpp"
@@ -15,6 +14,7 @@
 #include "cli/setup/machine/derived_options.hpp"
 #include "cli/setup/machine/machine_files.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/text.hpp"
 
 namespace holdfast::cli {
@@ -52,7 +52,8 @@ Result<void> install_cluster_files(const Layout& layout, const fs::path& folder,
 
 Result<void> install_keys(const Layout& layout, const signing::KeystoreLoad& keys) {
     HOLDFAST_TRY(const signing::StoredKeys stored, write_keys(keys, layout.keystores()));
-    if (stored.added > 0) std::printf("Copied %s to %s\n", count_text(stored.added, "key").c_str(), layout.keystores().c_str());
+    if (stored.added > 0)
+        print_format("Copied %s to %s\n", count_text(stored.added, "key").c_str(), layout.keystores().c_str());
     return layout.is_system() ? change_owner(layout.keystores(), kInstanceUser) : success();
 }
 
@@ -141,7 +142,7 @@ Result<void> make_first_cluster(const Layout& layout, const protection::ChainIde
 
 Result<void> OneMachine::make_cluster(const SetupInputs& inputs) const {
     HOLDFAST_TRY(make_first_cluster(layout_, inputs.chain, ports_.protector));
-    std::printf("Created a cluster of one protector: %s\n", layout_.cluster_file().c_str());
+    print_format("Created a cluster of one protector: %s\n", layout_.cluster_file().c_str());
     return success();
 }
 
@@ -149,8 +150,8 @@ Result<void> OneMachine::fill_protector(const std::string& history) const {
     std::error_code error;
     const bool existed = fs::exists(layout_.database(), error);
     HOLDFAST_TRY(fill_first_protector(layout_, kFirstMember, kFirstOperator, history));
-    std::printf("%s the slashing-protection database%s\n", existed ? "Kept" : "Created",
-                history.empty() ? "" : ", and imported the slashing-protection file");
+    print_format("%s the slashing-protection database%s\n", existed ? "Kept" : "Created",
+                 history.empty() ? "" : ", and imported the slashing-protection file");
     return success();
 }
 

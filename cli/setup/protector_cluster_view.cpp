@@ -1,7 +1,6 @@
 #include "cli/setup/protector_cluster_view.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <utility>
 
 #include "cli/ask.hpp"
@@ -10,6 +9,7 @@
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/setup_bundle.hpp"
 #include "healthcheck/page/machines.hpp"
+#include "shared/base/output.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::cli {
@@ -81,9 +81,8 @@ Result<void> ProtectorClusterView::wait_until_available(std::size_t needed, Dura
         if (voting >= needed && std::ranges::none_of(members, is_missed)) return success();
         std::string missing = describe_unavailable(members);
         if (missing != last_message) {
-            std::printf("Waiting for %s%s\n",
-                        needed == members.size() || voting >= needed ? "" : "a quorum; not yet available: ", missing.c_str());
-            std::fflush(stdout);
+            print_format("Waiting for %s%s\n",
+                         needed == members.size() || voting >= needed ? "" : "a quorum; not yet available: ", missing.c_str());
         }
         last_message = std::move(missing);
         if (wall_now() >= give_up) {

@@ -1,6 +1,5 @@
 // `holdfast setup install`: installs a setup bundle on this machine.
 #include <algorithm>
-#include <cstdio>
 #include <set>
 #include <variant>
 
@@ -33,6 +32,7 @@
 #include "cli/setup/setup_bundle.hpp"
 #include "cli/setup/setup_commands.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/net/peer_certificates.hpp"
@@ -95,7 +95,7 @@ public:
     [[nodiscard]] Problems differences() const {
         const bool gives_options = !options_.beacon_nodes.empty() || options_.threshold > 0 || options_.status_port != 0;
         if (plan_.instance.empty() && gives_options) {
-            std::printf(
+            print_text(
                 "This machine has no instance, so --beacon-nodes, --attestation-threshold and --status-port have no effect\n");
         }
         const Result<OptionValues> installed = read_instance_options(layout_.file_of(plan_.instance));
@@ -123,7 +123,7 @@ public:
         HOLDFAST_TRY(write_protector_file(layout_, {plan_.protector}));
         HOLDFAST_TRY(listen_for_mapped_address());
         HOLDFAST_TRY(begin_protector());
-        std::printf("Protector %s: %s\n", plan_.protector.c_str(), started("protector").c_str());
+        print_format("Protector %s: %s\n", plan_.protector.c_str(), started("protector").c_str());
         if (plan_.instance.empty()) return conclude();
         report_links();
         if (!fs::exists(layout_.file_of(plan_.instance), error)) {
@@ -137,7 +137,7 @@ public:
             HOLDFAST_TRY(wait_for_primary());
         }
         HOLDFAST_TRY(services_.start(plan_.instance));
-        std::printf("The %s: %s\n", plan_.instance.c_str(), started(plan_.instance).c_str());
+        print_format("The %s: %s\n", plan_.instance.c_str(), started(plan_.instance).c_str());
         if (services_.starting() != StartMethod::kPrint) {
             HOLDFAST_TRY(wait_for_instance());
         }
@@ -183,12 +183,12 @@ private:
                      ProtectorClusterView::open(layout_, layout_.cluster_file(), plan_.protector));
         const std::vector<ProtectorProbe> members = view.query();
         if (!plan_.instance.empty() && !std::ranges::all_of(members, &ProtectorProbe::available)) {
-            std::printf("Keep all machines running until every protector is available. Not yet available: %s\n",
-                        view.describe_unavailable(members).c_str());
+            print_format("Keep all machines running until every protector is available. Not yet available: %s\n",
+                         view.describe_unavailable(members).c_str());
         }
         // The primary is installed first, when the secondary's beacon nodes are not known yet.
-        if (plan_.instance == kSecondInstance) std::fputs(describe_deployment(layout_, plan_.instance).c_str(), stdout);
-        std::printf("\n%s", next_steps(layout_, plan_.instance).c_str());
+        if (plan_.instance == kSecondInstance) print_text(describe_deployment(layout_, plan_.instance));
+        print_format("\n%s", next_steps(layout_, plan_.instance).c_str());
         print_result(!unchanged_);
         return success();
     }
@@ -355,7 +355,7 @@ private:
     Result<void> begin_protector() {
         std::error_code error;
         if (options_.rejoin && fs::exists(layout_.database(), error)) {
-            std::printf("Keeping the existing database. To replace a stale one, run `holdfast setup rejoin`\n");
+            print_text("Keeping the existing database. To replace a stale one, run `holdfast setup rejoin`\n");
         }
         const fs::path first = layout_.settings() / kFirstClusterFile;
         if (fs::exists(bundle_ / "first.toml", error) && !fs::exists(layout_.database(), error)) {
@@ -383,8 +383,7 @@ private:
             return failure(ErrorCode::kRefused,
                            "joining the cluster restarts this protector, which needs systemd or --start background");
         }
-        std::printf("Protector %s has joined; waiting for `holdfast setup grow` to reach step 2\n", plan_.protector.c_str());
-        std::fflush(stdout);
+        print_format("Protector %s has joined; waiting for `holdfast setup grow` to reach step 2\n", plan_.protector.c_str());
         HOLDFAST_TRY(const ProtectorClusterView view,
                      ProtectorClusterView::open(layout_, layout_.cluster_file(), plan_.protector));
         HOLDFAST_TRY(view.wait_for_other_protector(options_.wait));
@@ -454,8 +453,8 @@ private:
         for (const char* option : {"proposer-settings", "fee-recipient-file"}) {
             const std::string file = option_text(instance.more, option);
             if (file.empty() || duties::is_url(file)) continue;
-            std::printf("`%s` on this machine refers to the copy %s; keep it in sync with the original\n", option,
-                        file.c_str());
+            print_format("`%s` on this machine refers to the copy %s; keep it in sync with the original\n", option,
+                         file.c_str());
         }
         instance.fee_recipient = plan_.fee_recipient;
         instance.control_listen = usable_listen_address(plan_.control_listen);
@@ -471,8 +470,7 @@ private:
         const auto file = [this](const std::string& name) { return (layout_.settings() / name).string(); };
         InstanceClient primary{
             {plan_.primary, plan_.primary, {}, {file("ca.pem"), file(plan_.instance + ".pem"), file(plan_.instance + ".key")}}};
-        std::printf("Waiting for the primary to switch to the final cluster\n");
-        std::fflush(stdout);
+        print_text("Waiting for the primary to switch to the final cluster\n");
         const SteadyTime give_up = primary.clock().steady() + options_.wait;
         while (primary.clock().steady() < give_up) {
             const auto health = primary.health(std::chrono::seconds{2});

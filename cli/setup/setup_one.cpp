@@ -1,5 +1,4 @@
 // `holdfast setup`: installs and starts a validator client on one machine.
-#include <cstdio>
 #include <variant>
 
 #include "cli/pair/instance_client.hpp"
@@ -18,6 +17,7 @@
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/setup_commands.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -120,7 +120,7 @@ int go_on_duty(const SetupOptions& options) {
     }
     const std::string socket = layout.socket_of(kFirstInstance).string();
     if (services.starting() == StartMethod::kPrint && !responds_at(socket)) {
-        std::printf(
+        print_format(
             "\nReady. Start these two, now and at each boot:\n  %s\n  %s\nThen run this again to see the first "
             "attestation.\n\n%s",
             services.start_instruction("protector").c_str(), services.start_instruction("primary").c_str(),
@@ -134,9 +134,9 @@ int go_on_duty(const SetupOptions& options) {
         wait_for_first_duty({socket, options.wait, is_alive, [&] { return services.describe_exit("primary"); }});
     if (!waited) return fail(kSetupProgram, waited.error().message);
     const auto view = ProtectorClusterView::open(layout, layout.cluster_file(), kFirstMember);
-    if (view) std::printf("\n%s", describe_fault_tolerance(view.value().cluster().members.size()).c_str());
-    std::fputs(describe_deployment(layout, kFirstInstance).c_str(), stdout);
-    std::printf("\n%s", next_steps(layout, kFirstInstance).c_str());
+    if (view) print_format("\n%s", describe_fault_tolerance(view.value().cluster().members.size()).c_str());
+    print_text(describe_deployment(layout, kFirstInstance));
+    print_format("\n%s", next_steps(layout, kFirstInstance).c_str());
     return kExitDone;
 }
 
@@ -159,7 +159,7 @@ int run_setup_one(const Words& words) {
         const Result<Problems> differences = find_differences(options.flags, options.ports, options.target.layout());
         if (!differences) return fail(kSetupProgram, differences.error().message);
         if (!differences.value().empty()) return complain(kSetupProgram, differences.value());
-        std::printf("%s already exists and is left unchanged\n", options.target.layout().file_of("primary").c_str());
+        print_format("%s already exists and is left unchanged\n", options.target.layout().file_of("primary").c_str());
         if (const auto whole = machine.check_database_exists(); !whole) return fail(kSetupProgram, whole.error().message);
         warn_of(find_other_clients(options.target.layout(), kFirstInstance, options.flags.keys.keystores));
         // Records only ever rise, so importing the same file again changes nothing.

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <set>
 #include <span>
 
@@ -19,6 +18,7 @@
 #include "cli/setup/setup_bundle.hpp"
 #include "cli/setup/setup_commands.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/net/url.hpp"
@@ -278,7 +278,7 @@ int run_setup_pair(const Words& words) {
     if (!differences) return fail(kPairProgram, differences.error().message);
     if (!differences.value().empty()) return complain(kPairProgram, differences.value());
     if (!inputs.value().fee_recipient_file.empty()) {
-        std::printf(
+        print_format(
             "Warning: each instance follows its own copy of %s in /etc/holdfast/files. Update both after each change, or "
             "set `fee-recipient-file` to one URL\n",
             inputs.value().fee_recipient_file.c_str());
@@ -286,7 +286,7 @@ int run_setup_pair(const Words& words) {
     bool changed = true;
     const auto made = make_pair_archives(options, inputs.value(), changed);
     if (!made) return fail(kPairProgram, made.error().message);
-    std::fputs(made.value().c_str(), stdout);
+    print_text(made.value());
     print_result(changed);
     return kExitDone;
 }

@@ -1,5 +1,4 @@
 // holdfast stakewise ssv-keyshares
-#include <cstdio>
 #include <filesystem>
 #include <utility>
 
@@ -7,6 +6,7 @@
 #include "cli/stakewise/stakewise_commands.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/progress.hpp"
 #include "shared/ethereum/address.hpp"
@@ -38,7 +38,7 @@ void resume_scan(stakewise::SsvScan& scan, const std::string& path) {
     if (!state && state.error().code == ErrorCode::kNotFound) return;
     const Result<void> resumed = state ? scan.resume(state.value()) : Result<void>{state.error()};
     if (resumed) {
-        std::printf("Continuing at block %s\n", std::to_string(scan.next_block()).c_str());
+        print_format("Continuing at block %s\n", std::to_string(scan.next_block()).c_str());
     } else {
         log_warn("Ignoring {}: {}", path, resumed.error().message);
     }
@@ -128,7 +128,7 @@ int run_ssv_keyshares(const Words& words) {
     const Result<void> written = write_private_file(options.out, found.value());
     if (!written) return fail(kSsvName, written.error().message);
     std::filesystem::remove(progress_path(options), ignored);
-    std::printf("Wrote %s\n", options.out.c_str());
+    print_format("Wrote %s\n", options.out.c_str());
     return kExitDone;
 }
 

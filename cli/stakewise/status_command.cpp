@@ -1,12 +1,12 @@
 // holdfast stakewise status
 #include <algorithm>
-#include <cstdio>
 #include <list>
 #include <utility>
 
 #include "cli/pair/instance_client.hpp"
 #include "cli/stakewise/stakewise_commands.hpp"
 #include "cli/stakewise/vault_text.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/beacon/json_decode.hpp"
 #include "shared/net/url.hpp"
@@ -58,14 +58,13 @@ public:
         const Terminal terminal = find_terminal();
         const std::string text = redraw && terminal.is_one ? all.frame(terminal.colours, terminal.columns, terminal.rows)
                                                            : all.text(terminal.colours);
-        std::fputs(text.c_str(), stdout);
-        std::fflush(stdout);
+        print_styled(text);
     }
 
     // Refreshes until interrupted or until standard output is closed.
     int watch_forever() {
-        if (find_terminal().is_one) std::fputs("\x1b[2J", stdout);
-        while (std::ferror(stdout) == 0) {
+        if (find_terminal().is_one) print_styled("\x1b[2J");
+        while (!output_failed()) {
             refresh(kWatchLimit);
             print(true);
             clients_.front().sleep(kWatchInterval);

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <utility>
 
 #include "extras/signer/signer_page.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/base/text.hpp"
 #include "shared/net/listener_limits.hpp"
@@ -109,8 +109,7 @@ Result<void> Program::open_health() {
     health_server_.emplace(loop_.executor(), clock_, net::small_body_options(),
                            [this](net::ServerRequest request) { return handle_health(std::move(request)); });
     HOLDFAST_TRY(health_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port));
-    std::printf("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());
-    std::fflush(stdout);
+    print_format("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());
     return success();
 }
 
@@ -149,8 +148,7 @@ Result<void> Program::open_server() {
                     [this](net::ServerRequest request) { return service_->handle(std::move(request)); });
     HOLDFAST_TRY(server_->listen(options_.listen.address, options_.listen.port));
     const std::string where = net::Endpoint{options_.listen.address, server_->port()}.text();
-    std::printf("listening on %s\n", where.c_str());
-    std::fflush(stdout);
+    print_format("listening on %s\n", where.c_str());
     log_info("Signing for {} on {}, with a quorum of {} of {} protectors", count_text(keys_.keys()->known.size(), "key"), where,
              options_.cluster.quorum, options_.cluster.members.size());
     return success();
@@ -163,8 +161,7 @@ Result<void> Program::print_check() const {
         const char* word = !member.reachable ? "unreachable" : member.votes() ? "available" : "unavailable";
         text += "  " + member.name + "  " + member.url + "  " + word + "  " + member.detail + "\n";
     }
-    std::fputs(text.c_str(), stdout);
-    std::fflush(stdout);
+    print_text(text);
     if (health().has_quorum()) return success();
     return failure(ErrorCode::kUnavailable,
                    "the check failed: too few protectors are available, so no attestation and no block would be signed");

@@ -1,6 +1,5 @@
 // holdfast-sim: a simulated beacon chain. docs/develop/simulator.md.
 #include <algorithm>
-#include <cstdio>
 #include <string>
 #include <thread>
 #include <vector>
@@ -9,15 +8,11 @@
 #include "extras/sim/keystore_files.hpp"
 #include "extras/sim/options.hpp"
 #include "shared/base/event_loop.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::sim {
 namespace {
-
-void print_line(const std::string& line) {
-    std::fprintf(stdout, "%s\n", line.c_str());
-    std::fflush(stdout);
-}
 
 void derive_all(SignatureChecker& keys) {
     const std::size_t threads = std::max(1U, std::thread::hardware_concurrency());
@@ -62,13 +57,13 @@ Task<void> tell_epochs(Simulation& simulation, Clock& clock) {
         const Json::Value score = simulation.score(true);
         for (const Json::Value& entry : score["epochs"]) {
             if (entry["epoch"].asUInt64() != epoch.value) continue;
-            std::fprintf(stderr,
-                         "epoch %s: %u duties, %u included, %u correct targets, %u correct heads; %u slashable pairs; "
-                         "justified %s, finalised %s\n",
-                         to_string(epoch).c_str(), entry["duties"].asUInt(), entry["included"].asUInt(),
-                         entry["right_target"].asUInt(), entry["right_head"].asUInt(), score["slashable_pairs"].asUInt(),
-                         to_string(simulation.head().state.finality.current_justified.epoch).c_str(),
-                         to_string(simulation.head().state.finality.finalized.epoch).c_str());
+            print_error_format(
+                "epoch %s: %u duties, %u included, %u correct targets, %u correct heads; %u slashable pairs; "
+                "justified %s, finalised %s\n",
+                to_string(epoch).c_str(), entry["duties"].asUInt(), entry["included"].asUInt(), entry["right_target"].asUInt(),
+                entry["right_head"].asUInt(), score["slashable_pairs"].asUInt(),
+                to_string(simulation.head().state.finality.current_justified.epoch).c_str(),
+                to_string(simulation.head().state.finality.finalized.epoch).c_str());
         }
     }
 }
@@ -92,7 +87,7 @@ void close_all(EventLoop& loop, TaskGroup& tasks, Simulation& simulation, Admin&
 }
 
 int fail(const Error& error) {
-    std::fprintf(stderr, "holdfast-sim: %s\n", error.message.c_str());
+    print_error_format("holdfast-sim: %s\n", error.message.c_str());
     return 1;
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "extras/sim/replies.hpp"
+#include "shared/base/output.hpp"
 
 namespace holdfast::sim {
 namespace {
@@ -324,7 +325,7 @@ ParsedOptions parse_options(int argc, const char* const* argv) {
         completed =
             failure(ErrorCode::kInvalidArgument, "--profile mainnet cannot be combined with --preset, --fork or --fulu-epoch");
     if (!completed) {
-        std::fprintf(stderr, "holdfast-sim: %s\n", completed.error().message.c_str());
+        print_error_format("holdfast-sim: %s\n", completed.error().message.c_str());
         return {std::nullopt, 2};
     }
     return {std::move(options), 0};

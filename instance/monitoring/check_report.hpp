@@ -23,7 +23,7 @@ public:
     CheckReport& operator<<(const T& text) {
         if (json_) return *this;
         if constexpr (std::is_convertible_v<T, std::string_view>) {
-            out_ << without_controls(text);
+            out_ << without_controls(abridged(text));
         } else {
             out_ << text;
         }

@@ -3,7 +3,7 @@ holdfast_cold(config.cpp config_reader.cpp new_files.cpp options_file.cpp parse_
 holdfast_module(base
     SOURCES alarms.cpp assert.cpp base64.cpp log_throttle.cpp progress.cpp config.cpp config_reader.cpp file.cpp json_fields.cpp json_reader.cpp json_writer.cpp log.cpp metrics.cpp new_files.cpp notifier.cpp program.cpp aes_gcm.cpp
             random.cpp real_clock.cpp result.cpp systemd.cpp task_group.cpp text.cpp time.cpp time_text.cpp toml_editor.cpp toml_error.cpp types.cpp virtual_clock.cpp worker_pool.cpp service_lifecycle.cpp
-            parse_limits.cpp options_file.cpp resource_limits.cpp secret_files.cpp environment.cpp event_loop.cpp
+            parse_limits.cpp options_file.cpp resource_limits.cpp secret_files.cpp environment.cpp event_loop.cpp output.cpp
     LINKS holdfast_boost OpenSSL::Crypto spdlog::spdlog)
 # Private, so that dependent modules do not compile against these libraries.
 target_link_libraries(holdfast_base PRIVATE CLI11::CLI11 PkgConfig::PROMETHEUS PkgConfig::SYSTEMD PkgConfig::TOMLPLUSPLUS unistring)

@@ -16,6 +16,7 @@
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/log_lines.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/text.hpp"
 
 namespace holdfast {
@@ -89,11 +90,17 @@ LogFormat& log_format() { return current_environment().log_format(); }
 
 void report_error(std::string_view program, std::string_view message) {
     if (log_format() == LogFormat::kText) {
-        std::fprintf(stderr, "%s: %s\n", std::string{program}.c_str(), without_controls(message).c_str());
+        print_error_text(std::string{program} + ": " + std::string{message} + "\n");
         return;
     }
-    std::istringstream lines{std::string{message}};
+    std::istringstream lines{abridged(message)};
     for (std::string line; std::getline(lines, line);) write_json_line(LogLevel::kError, program, line);
+}
+
+void report_errors(std::string_view program, const std::vector<std::string>& messages) {
+    constexpr std::size_t kShownMax = 100;
+    for (std::size_t i = 0; i < std::min(messages.size(), kShownMax); ++i) report_error(program, messages[i]);
+    if (messages.size() > kShownMax) report_error(program, "and " + count_text(messages.size() - kShownMax, "more problem"));
 }
 
 void init_logging(LogLevel level) { current_environment().log_level() = level; }
@@ -103,7 +110,7 @@ bool log_enabled(LogLevel level) { return level >= current_environment().log_lev
 void log_line(LogLevel level, const std::string& text) {
     if (!log_enabled(level)) return;
     // Much of what is told comes from files and programs of others: none of it can make a line of its own, or move a cursor.
-    std::string line = text;
+    std::string line = abridged(text);
     std::ranges::replace_if(
         line, [](unsigned char c) { return c < 0x20 || c == 0x7F; }, ' ');
     line = without_controls(line);

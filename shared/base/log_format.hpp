@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace holdfast {
 
@@ -17,5 +19,7 @@ enum class LogFormat : std::uint8_t {
 
 // Reports why a program cannot start or continue, at any log level: "program: message", or one JSON object for each line.
 void report_error(std::string_view program, std::string_view message);
+// The same for each message. A long list is cut off, and the rest is counted.
+void report_errors(std::string_view program, const std::vector<std::string>& messages);
 
 }  // namespace holdfast

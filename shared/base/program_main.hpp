@@ -25,7 +25,7 @@ int program_main(const char* name, int argc, char** argv,
         return std::fputs(answer->text.c_str(), stdout) < 0 ? kExitFailed : kExitDone;
     }
     if (const auto* problems = std::get_if<Problems>(&parsed)) {
-        for (const std::string& problem : *problems) report_error(name, problem);
+        report_errors(name, *problems);
         return kExitUsage;
     }
     auto& options = std::get<Options>(parsed);

@@ -1,4 +1,5 @@
 #include "shared/base/result.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast {
 
@@ -19,7 +20,7 @@ std::string_view to_string(ErrorCode code) {
 }
 
 Error with_context(std::string_view context, Error error) {
-    error.message.insert(0, std::string{context} + ": ");
+    error.message = abridged(std::string{context} + ": " + error.message);
     return error;
 }
 

@@ -58,6 +58,33 @@ bool controls_terminal(ucs4_t c) {
 
 char lower_letter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
+template <class Replacement>
+std::string replace_controls(std::string_view text, Replacement replacement) {
+    std::string shown;
+    while (!text.empty()) {
+        ucs4_t character = 0;
+        const int size = u8_mbtoucr(&character, reinterpret_cast<const std::uint8_t*>(text.data()), text.size());
+        // A terminal may read a byte of invalid UTF-8 as Latin-1.
+        if (size < 0) character = static_cast<unsigned char>(text.front());
+        const std::string_view bytes = text.substr(0, static_cast<std::size_t>(std::max(size, 1)));
+        if (controls_terminal(character)) {
+            shown += replacement(character);
+        } else {
+            shown += bytes;
+        }
+        text.remove_prefix(bytes.size());
+    }
+    return shown;
+}
+
+// Text of more than `bytes_max` bytes keeps a tenth of that at each end.
+std::string without_middle(std::string_view text, std::size_t bytes_max) {
+    if (text.size() <= bytes_max) return std::string{text};
+    std::string_view end = text.substr(text.size() - (bytes_max / 10));
+    while (!end.empty() && (static_cast<unsigned char>(end.front()) & 0xC0U) == 0x80U) end.remove_prefix(1);
+    return shortened(text, bytes_max / 10) + std::string{end};
+}
+
 }  // namespace
 
 bool is_utf8(std::string_view text) {
@@ -96,17 +123,31 @@ std::string count_text(std::uint64_t count, std::string_view singular, std::stri
 }
 
 std::string without_controls(std::string_view text) {
-    std::string shown;
-    while (!text.empty()) {
-        ucs4_t character = 0;
-        const int size = u8_mbtoucr(&character, reinterpret_cast<const std::uint8_t*>(text.data()), text.size());
-        // A terminal may read a byte of invalid UTF-8 as Latin-1.
-        if (size < 0) character = static_cast<unsigned char>(text.front());
-        const std::string_view bytes = text.substr(0, static_cast<std::size_t>(std::max(size, 1)));
-        shown += controls_terminal(character) ? "?" : bytes;
-        text.remove_prefix(bytes.size());
+    return replace_controls(text, [](ucs4_t) { return "?"; });
+}
+
+std::string json_without_controls(std::string_view json) {
+    return replace_controls(json, [](ucs4_t character) {
+        // JSON has a carriage return only between values.
+        if (character == '\r') return std::string{" "};
+        std::string escape{"\\u"};
+        for (const unsigned shift : {12U, 8U, 4U, 0U})
+            escape += std::string_view{"0123456789abcdef"}[(character >> shift) & 15U];
+        return escape;
+    });
+}
+
+std::string abridged(std::string_view message) {
+    constexpr std::size_t kWordBytesMax = 1000;
+    constexpr std::size_t kMessageBytesMax = 16'000;
+    if (message.size() <= kWordBytesMax) return std::string{message};
+    std::string text;
+    while (!message.empty()) {
+        const std::string_view word = message.substr(0, std::min(message.find_first_of(" ,\n"), message.size() - 1) + 1);
+        text += without_middle(word, kWordBytesMax);
+        message.remove_prefix(word.size());
     }
-    return shown;
+    return without_middle(text, kMessageBytesMax);
 }
 
 std::string lower(std::string_view text) {

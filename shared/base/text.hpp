@@ -22,6 +22,13 @@ namespace holdfast {
 // Replaces control characters other than line feed and tab with "?", so that quoted input cannot control a terminal.
 [[nodiscard]] std::string without_controls(std::string_view text);
 
+// The same for a JSON document, in which they become \u escapes.
+[[nodiscard]] std::string json_without_controls(std::string_view json);
+
+// For a message that may quote input of any size: leaves out the middle of a huge word, and of a huge whole. What the message
+// begins and ends with, such as a file's name and the advice, stays.
+[[nodiscard]] std::string abridged(std::string_view message);
+
 // Both treat only ASCII letters as having a case.
 [[nodiscard]] std::string lower(std::string_view text);
 [[nodiscard]] bool equal_ignoring_case(std::string_view a, std::string_view b);

@@ -37,6 +37,8 @@ BANNED = [
     (r"#include <toml", r"^shared/base/|^shared/protection/cluster\.cpp$|^shared/distributed/(p2p/nodes_file|dkg/plan)\.cpp$|^shared/signing/key_tables\.hpp$|^shared/duties/registry/proposer_settings\.cpp$", "use base's OptionSet"),
     (r"#include <CLI/", r"^shared/base/|^tests/|^extras/sim/options\.cpp$", "use base's OptionSet"),
     (r"#include <prometheus/", r"^shared/base/", "use base's Metrics"),
+    # Only there are control characters replaced.
+    (r"\b(f?printf|f?puts|fwrite|putchar|perror)\s*\(|\bstd::(cerr|clog)\b", r"^shared/base/|^instance/run\.cpp$|^tests/|^bench/", "use base's output.hpp"),
     # Secret keys meet only blst's arithmetic unless the operator asks for the table.
     (r"\bMessageTable\b", r"^shared/ethereum/message_table\.|^shared/signing/prepared_message\.|^tests/|^bench/", "sign with bls_sign or LocalDoor"),
     (r"\bkUnauditedTable\b", r"^shared/signing/(arithmetic|prepared_message)\.hpp$|^tests/|^bench/", "pass the operator's option to arithmetic_for"),

@@ -50,6 +50,10 @@ class RulesTest(unittest.TestCase):
         self.expect("primary/a.cpp", "std::this_thread::sleep_for(1s);\n", 1)
         self.expect("primary/a.cpp", "std::random_device device;\n", 1)
 
+    def test_direct_output(self):
+        self.expect("cli/a.cpp", 'std::printf("%s", name);\n', 1)
+        self.expect("cli/a.cpp", 'std::snprintf(buffer, size, "%d", number);\n', 0)
+
     def test_loop_over_an_element_of_a_temporary(self):
         self.expect("tests/a.cpp", 'for (const auto& one : read(file)["cases"]) {\n', 1)
         self.expect("tests/a.cpp", 'for (const auto& one : parsed.value()["cases"]) {\n', 0)

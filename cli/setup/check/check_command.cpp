@@ -1,5 +1,4 @@
 // `holdfast check`: checks this machine's files against the running protectors and beacon nodes.
-#include <cstdio>
 
 #include "cli/ask.hpp"
 #include "cli/pair/local_instance.hpp"
@@ -15,6 +14,7 @@
 #include "cli/setup/machine/machine_lock.hpp"
 #include "cli/setup/setup_commands.hpp"
 #include "cli/shell_word.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -126,7 +126,7 @@ int run_check(const Words& words) {
     }
     Findings findings;
     check_machine(layout, parts, target.how(), test_notifications, findings);
-    std::fputs((verdict_text(layout, parts) + findings.text()).c_str(), stdout);
+    print_text(verdict_text(layout, parts) + findings.text());
     return findings.failure_count() == 0 ? kExitDone : kExitFailed;
 }
 

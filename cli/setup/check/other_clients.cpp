@@ -83,7 +83,7 @@ std::vector<OtherClient> find_other_clients(const Layout& layout, const std::str
 }
 
 void warn_of(const std::vector<OtherClient>& clients) {
-    for (const OtherClient& client : clients) print_warning(without_controls(client.warning + ": " + client.remedy));
+    for (const OtherClient& client : clients) print_warning(client.warning + ": " + client.remedy);
 }
 
 }  // namespace holdfast::cli

@@ -1,5 +1,4 @@
 // `holdfast setup grow`: turns one machine into a pair while it attests.
-#include <cstdio>
 
 #include "cli/setup/advice.hpp"
 #include "cli/setup/growth/growth.hpp"
@@ -9,6 +8,7 @@
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/remote/ssh_growth.hpp"
 #include "cli/setup/setup_commands.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -68,7 +68,7 @@ Result<void> grow(const GrowOptions& options, Growth& growth) {
             print_text(
                 "The addresses have changed. Where an earlier archive is being installed, interrupt that and install the new "
                 "one.\n");
-        std::printf(
+        print_format(
             "%s\nIn any order, on machines that have the package holdfast; holdfast-protector is enough where only a\n"
             "protector runs. Leave this command running: it continues automatically when those machines are ready.\n\n",
             table.c_str());
@@ -76,10 +76,9 @@ Result<void> grow(const GrowOptions& options, Growth& growth) {
         HOLDFAST_TRY(const std::string table, growth.restore_archives());
         print_text("Resuming without --ssh, so install the archives by hand.\n\n" + table + "\n");
     } else {
-        std::printf("Resuming. The archives for the other machines are in %s\n",
-                    (options.target.layout().cluster_folder() / "archives").c_str());
+        print_format("Resuming. The archives for the other machines are in %s\n",
+                     (options.target.layout().cluster_folder() / "archives").c_str());
     }
-    std::fflush(stdout);
     std::filesystem::remove(marker, error);
     return growth.has_begun() ? growth.run(options.wait) : success();
 }
@@ -120,7 +119,7 @@ int run_setup_grow(const Words& words) {
     }
     if (!problems.empty()) return complain(kGrowProgram, problems);
     if (growth.is_complete() && !std::filesystem::exists(ssh_growth_marker(layout), error)) {
-        std::printf("This machine is already part of that pair.\n");
+        print_text("This machine is already part of that pair.\n");
         print_result(false);
         return kExitDone;
     }
@@ -137,7 +136,7 @@ int run_setup_grow(const Words& words) {
     }
     const auto view = ProtectorClusterView::open(layout, layout.cluster_file(), kFirstMember);
     if (!view) return fail(kGrowProgram, view.error().message);
-    std::printf(
+    print_format(
         "\nDone: a pair, and %zu of %zu protectors must agree. %s\n"
         "Delete all earlier snapshots and images of this machine: a restored one signs alone, and gets you slashed.\n"
         "Back up %s to a safe place: replacing a machine needs its certificate authority.\n\n%s",

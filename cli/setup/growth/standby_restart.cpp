@@ -12,6 +12,7 @@
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/signing/keymanager/key_files.hpp"
 
@@ -130,7 +131,7 @@ Result<void> StandbyRestart::run(const fs::path& cluster_file) {
         HOLDFAST_TRY(check_no_doppelganger());
         // Wait until no key is suspended.
         HOLDFAST_TRY(wait_for("primary"));
-        std::printf("A second instance on this machine takes over while the primary restarts\n");
+        print_text("A second instance on this machine takes over while the primary restarts\n");
         HOLDFAST_TRY(prepare_standby(cluster_file));
         HOLDFAST_TRY(services_.restart("secondary"));
     }

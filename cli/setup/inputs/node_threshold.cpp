@@ -1,7 +1,6 @@
 #include "cli/setup/inputs/node_threshold.hpp"
 
-#include <cstdio>
-
+#include "shared/base/output.hpp"
 #include "shared/base/types.hpp"
 
 namespace holdfast::cli {
@@ -22,7 +21,7 @@ Result<std::uint64_t> choose_threshold(std::size_t nodes, std::uint64_t given, c
     }
     if (given > 0 || nodes != 2) return given;
     if (!prompter.possible()) {
-        std::printf("Warning: %s. `holdfast check` fails until you choose: %s\n", kTwoNodesProblem, kTwoNodesChoice);
+        print_format("Warning: %s. `holdfast check` fails until you choose: %s\n", kTwoNodesProblem, kTwoNodesChoice);
         return given;
     }
     const auto accept = [](const std::string& word) -> Result<void> {

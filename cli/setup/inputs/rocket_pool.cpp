@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <string_view>
 
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/machine/programs.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 
 namespace holdfast::cli {
@@ -60,11 +60,11 @@ Result<void> prepare_to_follow(const Layout& layout, const std::string& file) {
         const std::filesystem::path target = layout.root / "etc/systemd/system" / unit / "fee-recipient-file.conf";
         HOLDFAST_TRY(make_folder_at(target.parent_path(), Access::kPublic));
         HOLDFAST_TRY(const bool is_new, write_new_file(target, drop_in, Access::kPublic));
-        std::printf("%s %s\n", is_new ? "Wrote" : "Found", target.c_str());
+        print_format("%s %s\n", is_new ? "Wrote" : "Found", target.c_str());
     }
     const Result<ProgramResult> reloaded = run_program({"systemctl", "daemon-reload"});
     if (!reloaded || reloaded.value().code != 0)
-        std::printf("Warning: systemctl daemon-reload failed; run it before the start\n");
+        print_text("Warning: systemctl daemon-reload failed; run it before the start\n");
     return success();
 }
 

@@ -1,7 +1,6 @@
 #include "cli/setup/inputs/setup_differences.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <iterator>
 #include <set>
 #include <variant>
@@ -11,6 +10,7 @@
 #include "cli/setup/inputs/node_threshold.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/shell_word.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/text.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/key_storage.hpp"
@@ -137,7 +137,7 @@ Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, c
     const Result<signing::KeyFolder> source = signing::read_key_folder(
         {flags.keys.keystores, flags.keys.passwords, flags.keys.password_file, {}, options.contains("remote-signer")});
     if (!source) {
-        std::fprintf(stderr, "warning: keystores: not compared with the installed keys: %s\n", source.error().message.c_str());
+        print_error_format("warning: keystores: not compared with the installed keys: %s\n", source.error().message.c_str());
         return differences;
     }
     const std::vector<PublicKey> changed = keys_with_other_settings(source.value(), options);

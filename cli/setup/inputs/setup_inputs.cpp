@@ -300,7 +300,7 @@ Result<void> InputCollector::accept_keys(const std::string& folder) {
                  signing::read_key_folder({folder, flags_.keys.passwords, flags_.keys.password_file, {}, remote}));
     HOLDFAST_TRY(signing::check_keys_not_in_use(folder, found.keys));
     HOLDFAST_TRY(inputs_.keys, open_for_transfer(found, prompter_, remote));
-    for (const std::string& warning : inputs_.keys.warnings) print_line(without_controls(warning));
+    for (const std::string& warning : inputs_.keys.warnings) print_line(abridged(warning));
     inputs_.key_origin = folder;
     foreign_deposits_ = foreign_deposit_warning(folder, found, inputs_.keys.loaded.keys,
                                                 {inputs_.chain.genesis_validators_root, genesis_fork_version_});

@@ -1,12 +1,12 @@
 #include "cli/setup/inputs/signer_choice.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <set>
 #include <utility>
 
 #include "cli/request_loop.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/remote/key_list.hpp"
 #include "shared/signing/remote/signer_responses.hpp"
@@ -89,12 +89,12 @@ Result<std::vector<PublicKey>> SignerChoice::find_keys() const {
     if (!problems.empty()) return failure(ErrorCode::kInvalidArgument, problems.front());
     std::set<PublicKey> listed;
     bool all_responded = true;
-    std::printf("Remote signers\n");
+    print_text("Remote signers\n");
     for (const std::string& url : urls) {
         const SignerKeys its = list_signer_keys(url, {ca, certificate, key});
         const std::string state = its ? std::to_string(its.value().size()) + " keys"
                                       : "no key list: " + net::strike_out(its.error().message, net::secrets_of(url));
-        std::printf("  %s  %s\n", net::redact(url).c_str(), state.c_str());
+        print_format("  %s  %s\n", net::redact(url).c_str(), state.c_str());
         if (its) listed.insert(its.value().begin(), its.value().end());
         all_responded = all_responded && its.has_value();
     }
@@ -108,7 +108,7 @@ Result<std::vector<PublicKey>> SignerChoice::find_keys() const {
                        "remote-signer: the keys are unknown, so their slashing-protection data cannot be checked; start each "
                        "signer with its keys, or list them with --remote-signer-keys");
     }
-    std::printf("Keys that these signers list later are used too; --remote-signer-keys prevents that\n");
+    print_text("Keys that these signers list later are used too; --remote-signer-keys prevents that\n");
     return std::vector<PublicKey>{listed.begin(), listed.end()};
 }
 

@@ -1,13 +1,13 @@
 #include "cli/setup/machine/config_files.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <sstream>
 
 #include "cli/setup/inputs/node_threshold.hpp"
 #include "cli/setup/machine/machine_files.hpp"
 #include "instance/config/node_list.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 
 namespace holdfast::cli {
 
@@ -21,8 +21,7 @@ std::string line_of(const char* key, const std::string& value) {
 
 Result<void> write_part(const fs::path& file, const std::string& content, Access access) {
     HOLDFAST_TRY(const bool is_new, write_new_file(file, content, access));
-    std::printf("%s %s\n", is_new ? "Wrote" : "Found", file.c_str());
-    std::fflush(stdout);
+    print_format("%s %s\n", is_new ? "Wrote" : "Found", file.c_str());
     return success();
 }
 

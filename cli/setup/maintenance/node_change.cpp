@@ -1,7 +1,6 @@
 #include "cli/setup/maintenance/node_change.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <variant>
 
 #include "cli/pair/instance_client.hpp"
@@ -11,6 +10,7 @@
 #include "cli/setup/machine/machine_files.hpp"
 #include "instance/config/options.hpp"
 #include "shared/base/json_tree.hpp"
+#include "shared/base/output.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::cli {
@@ -66,8 +66,7 @@ Result<bool> change_nodes_at(const InstanceAddress& address, const std::string& 
         return failure(ErrorCode::kRefused, "it runs an earlier version; upgrade and restart it first");
     if (!body) return body.error();
     HOLDFAST_TRY(const Json::Value response, parse_object(body.value()));
-    std::printf("Beacon nodes of the %s: %s\n", part.c_str(), text_in(response, "message").c_str());
-    std::fflush(stdout);
+    print_format("Beacon nodes of the %s: %s\n", part.c_str(), text_in(response, "message").c_str());
     return bool_in(response, "changed");
 }
 
@@ -86,12 +85,11 @@ Result<bool> change_local_nodes(const Layout& layout, Services& services, const 
     HOLDFAST_TRY(check_new_nodes(layout.file_of(local.part), local, wanted, change.force));
     HOLDFAST_TRY(write_nodes(layout, local, wanted));
     if (status && services.starting() != StartMethod::kPrint) {
-        std::printf("The %s has not finished starting; restarting it with these beacon nodes\n", local.part.c_str());
-        std::fflush(stdout);
+        print_format("The %s has not finished starting; restarting it with these beacon nodes\n", local.part.c_str());
         HOLDFAST_TRY(services.restart(local.part));
         return true;
     }
-    std::printf("The %s is not performing duties; it uses these beacon nodes from its next start\n", local.part.c_str());
+    print_format("The %s is not performing duties; it uses these beacon nodes from its next start\n", local.part.c_str());
     return true;
 }
 

@@ -1,7 +1,6 @@
 // `holdfast set`: changes the proposer settings, the alarms or the beacon nodes of running instances.
 #include <algorithm>
 #include <array>
-#include <cstdio>
 
 #include "cli/keys.hpp"
 #include "cli/new_address.hpp"
@@ -17,6 +16,7 @@
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log_format.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/signing/keymanager/key_registry.hpp"
 
@@ -144,7 +144,7 @@ struct SetOptions {
         if (!graffiti.empty()) parse("graffiti", signing::parse_graffiti(graffiti), values.graffiti);
         if (gas_limit > 0) values.gas_limit = gas_limit;
         if (gas_limit > 0 && gas_limit < kPlausibleGasLimitMin)
-            std::fputs("warning: gas-limit is in gas, not in millions, and this value makes your blocks smaller\n", stderr);
+            print_error_text("warning: gas-limit is in gas, not in millions, and this value makes your blocks smaller\n");
         if (given.contains("builder")) values.builder = builder;
         if (given.contains("builder-boost-factor")) values.builder_boost_factor = boost_factor;
         for (const std::string& name : unset) {
@@ -179,7 +179,7 @@ void print_defaults(const Json::Value& response) {
     }
     Screen screen;
     screen.table(table);
-    std::fputs(screen.text(false).c_str(), stdout);
+    print_text(screen.text(false));
 }
 
 Result<void> check_fee_recipient(const SetOptions& options, const LocalInstance& instance) {
@@ -205,9 +205,8 @@ int change_settings(const SetOptions& options, const LocalInstance& instance) {
     const Result<Json::Value> response = instance.call("POST", "/v1/settings", json.take_line());
     if (!response) return fail(kSetProgram, response.error().message);
     if (options.keys.empty()) print_defaults(response.value());
-    std::printf("Stored at %s. `holdfast keys list` shows each validator's settings.\n",
-                LocalInstance::confirmed(response.value()).c_str());
-    std::fflush(stdout);
+    print_format("Stored at %s. `holdfast keys list` shows each validator's settings.\n",
+                 LocalInstance::confirmed(response.value()).c_str());
     for (const Json::Value& note : items(part(response.value(), "notes")))
         report_error(kSetProgram, "warning: " + text_of(note));
     const std::string unconfirmed = instance.unconfirmed(response.value());
@@ -248,8 +247,7 @@ int change_nodes(const SetOptions& options, const LocalInstance& local) {
     const Result<bool> here = change_local_nodes(layout, services, local, change);
     if (!here) return fail(kSetProgram, here.error().message);
     const Result<bool> there = options.changes_both_lists() ? change_other_nodes(layout, local, change) : Result<bool>{false};
-    std::fputs(describe_deployment(layout, local.part).c_str(), stdout);
-    std::fflush(stdout);
+    print_text(describe_deployment(layout, local.part));
     if (!there) {
         report_error(kSetProgram, "warning: the other instance keeps its beacon nodes: " + there.error().message +
                                       ". Repeat this command, or use --beacon-nodes on its machine");

@@ -1,12 +1,12 @@
 // `holdfast setup rejoin`: rebuilds this machine's protector from the records of the others.
 #include <algorithm>
-#include <cstdio>
 
 #include "cli/ask.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/machine/machine_lock.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/setup_commands.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 #include "shared/protection/admin/certificate_sync.hpp"
@@ -38,13 +38,12 @@ Result<void> set_database_aside(const fs::path& data) {
         if (!error) fs::rename(file, aside / file.filename(), error);
     }
     if (error) return failure(ErrorCode::kIo, "cannot move the old database to " + aside.string() + ": " + error.message());
-    std::printf("Moved the previous files to %s; delete it when the rejoin is done\n", aside.c_str());
+    print_format("Moved the previous files to %s; delete it when the rejoin is done\n", aside.c_str());
     return success();
 }
 
 Result<void> wait_until_rejoined(const ProtectorClusterView& view, const Services& services, Duration limit) {
-    std::printf("Keep the other protectors running. This one becomes available in one to two epochs\n");
-    std::fflush(stdout);
+    print_text("Keep the other protectors running. This one becomes available in one to two epochs\n");
     for (const WallTime give_up = wall_now() + limit; wall_now() < give_up;) {
         pause_for(std::chrono::seconds{1});
         const auto status = view.own_status();
@@ -68,7 +67,7 @@ Result<bool> rejoin(const Layout& layout, Services& services, bool force, Durati
     const ProtectorProbe own = std::move(*found);
     others.erase(found);
     if (own.available() && !force) {
-        std::printf("%s is available. If it was restored from a backup or snapshot, run this with --force\n", name.c_str());
+        print_format("%s is available. If it was restored from a backup or snapshot, run this with --force\n", name.c_str());
         return false;
     }
     if (force || !(own.waits_to_rejoin || (own.answer && own.answer->state == "rejoining"))) {
@@ -86,7 +85,7 @@ Result<bool> rejoin(const Layout& layout, Services& services, bool force, Durati
         HOLDFAST_TRY(services.restart("protector", "--rejoin"));
     }
     HOLDFAST_TRY(wait_until_rejoined(view, services, limit));
-    std::printf("%s is available again\n", name.c_str());
+    print_format("%s is available again\n", name.c_str());
     return true;
 }
 

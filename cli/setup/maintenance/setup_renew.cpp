@@ -1,7 +1,6 @@
 // `holdfast setup renew`: extends the certificates of a cluster and its CA. All keys stay the same, so only public certificates
 // move between machines: the protector beside the CA serves them, and each other machine takes those that renew its own.
 #include <algorithm>
-#include <cstdio>
 #include <iterator>
 #include <variant>
 
@@ -10,6 +9,7 @@
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/setup_commands.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -75,7 +75,7 @@ Result<Certificates> renew_in_folder(const ClusterFolder& folder, const Certific
         CertificateFacts& first = in_file.front();
         if (signed_it(first) && (force || first.ends < wall_now() + kRenewBefore)) {
             if (first.ends < wall_now()) {
-                std::printf(
+                print_format(
                     "%s has expired, so its machine cannot fetch the renewal. Copy %s to /etc/holdfast there now, and run this "
                     "command there\n",
                     first.common_name.c_str(), kPublishedFile);
@@ -128,7 +128,7 @@ Result<WallTime> install_renewals(const fs::path& file, const Certificates& offe
     const WallTime ends = installed.front().ends;
     const auto days = std::chrono::floor<std::chrono::days>(ends - wall_now()).count();
     const std::string validity = days < 0 ? "has expired" : "is valid for " + std::to_string(days) + " days";
-    std::printf("%s %s%s\n", file.c_str(), renewed ? "was renewed, and " : "", validity.c_str());
+    print_format("%s %s%s\n", file.c_str(), renewed ? "was renewed, and " : "", validity.c_str());
     return ends;
 }
 
@@ -143,15 +143,14 @@ Result<bool> renew_installation(const Layout& layout, const protection::Cluster&
         std::ranges::copy(issued, std::back_inserter(offered));
         HOLDFAST_TRY(write_certificates(layout.settings() / kPublishedFile, issued));
         if (changed)
-            std::printf("Renewed the certificates in %s; back it up again. The other machines take theirs within a day\n",
-                        folder.c_str());
+            print_format("Renewed the certificates in %s; back it up again. The other machines take theirs within a day\n",
+                         folder.c_str());
     }
     WallTime first_end = WallTime::max();
     for (const fs::path& file : installed_certificates(layout.settings())) {
         HOLDFAST_TRY(const WallTime ends, install_renewals(file, offered, trusted, changed));
         first_end = std::min(first_end, ends);
     }
-    std::fflush(stdout);
     if (first_end >= wall_now() + kFailBefore) return changed;
     return failure(ErrorCode::kRefused,
                    folder.empty()
@@ -190,7 +189,7 @@ int run_setup_renew(const Words& words) {
     std::error_code error;
     if (folder.empty() && fs::exists(layout.cluster_folder() / "ca/ca.key", error)) folder = layout.cluster_folder().string();
     if (folder.empty() && force) return complain(kRenewProgram, {"force: needs --dir, because this machine lacks the CA"});
-    if (!cluster->tls()) std::printf("This installation uses no certificates\n");
+    if (!cluster->tls()) print_text("This installation uses no certificates\n");
     const Result<bool> changed = cluster->tls() ? renew_installation(layout, *cluster, folder, force) : Result<bool>{false};
     if (!changed) return fail(kRenewProgram, changed.error().message);
     print_result(changed.value());

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <variant>
 
 #include "cli/ask.hpp"
@@ -21,6 +20,7 @@
 #include "cli/setup/remote/ssh_growth.hpp"
 #include "cli/setup/setup_commands.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/keymanager/key_files.hpp"
@@ -351,7 +351,7 @@ int run_setup_replace(const Words& words) {
     const Result<std::string> made = make_replacement(options, operands.front(), copy);
     fs::remove_all(copy);
     if (!made) return fail(kReplaceProgram, made.error().message);
-    std::fputs(made.value().c_str(), stdout);
+    print_text(made.value());
     print_result(true);
     return kExitDone;
 }

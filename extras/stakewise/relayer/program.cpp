@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <set>
 #include <utility>
 
@@ -12,6 +11,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/parallel.hpp"
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/systemd.hpp"
@@ -172,7 +172,7 @@ Result<void> Program::open_servers() {
         health_server_.emplace(loop_.executor(), clock_, net::small_body_options(),
                                [this](net::ServerRequest request) { return handle_health(std::move(request)); });
         HOLDFAST_TRY(health_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port));
-        std::printf("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());
+        print_format("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());
     }
     HOLDFAST_TRY(open_operator_server());
     net::HttpServerOptions server;
@@ -182,8 +182,7 @@ Result<void> Program::open_servers() {
                     [this](net::ServerRequest request) { return handle(std::move(request), Listener::kSidecars); });
     HOLDFAST_TRY(server_->listen(options_.listen.address, options_.listen.port));
     const std::string where = net::Endpoint{options_.listen.address, server_->port()}.text();
-    std::printf("listening on %s\n", where.c_str());
-    std::fflush(stdout);
+    print_format("listening on %s\n", where.c_str());
     log_info("Serving the sidecars{} at {}", options_.operator_access.secret.empty() ? "" : " and the operator", where);
     if (!options_.listen.is_loopback() && !options_.server_tls)
         log_warn("{} has no TLS: anyone who sees its traffic can combine the partial signatures and exit a validator", where);
@@ -202,7 +201,7 @@ Result<void> Program::open_operator_server() {
     const Result<void> listening = operator_server_->listen(endpoint.address, endpoint.port);
     if (!listening) return with_context("operator-listen", listening.error());
     const std::string where = net::Endpoint{endpoint.address, operator_server_->port()}.text();
-    std::printf("operator calls on %s\n", where.c_str());
+    print_format("operator calls on %s\n", where.c_str());
     log_info("Serving the operator at {}://{}: use it as RELAYER_ENDPOINT", scheme, where);
     if (options_.operator_access.secret.empty() && !endpoint.is_loopback())
         log_warn("{} has no token: anyone who reaches it can move the vault's stake", where);
@@ -329,8 +328,7 @@ Task<Result<void>> Program::check() {
         text += "oracles\n  " + std::to_string(chain_->oracles()->threshold) + " of " +
                 std::to_string(chain_->oracles()->keys.size()) + " can recover an exit signature\n";
     }
-    std::fputs(text.c_str(), stdout);
-    std::fflush(stdout);
+    print_text(text);
     if (problems.empty()) co_return success();
     std::string all = "the check failed:";
     for (const std::string& problem : problems) all += "\n" + problem;

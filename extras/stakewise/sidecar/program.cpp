@@ -3,7 +3,6 @@
 #include <json/value.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <set>
 #include <utility>
 
@@ -11,6 +10,7 @@
 #include "shared/base/json_tree.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_lines.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/net/listener_limits.hpp"
@@ -117,8 +117,7 @@ Task<Result<void>> Program::check() {
         text += "  none. " + std::string{kNoBeaconNodes} + "\n";
     }
     if (options_.check) {
-        std::fputs(text.c_str(), stdout);
-        std::fflush(stdout);
+        print_text(text);
     }
     if (problems.empty()) co_return success();
     co_return failure(ErrorCode::kUnavailable, (options_.check ? "the check failed:" : "Not ready yet:") + problems);
@@ -131,8 +130,7 @@ Result<void> Program::open_health() {
     health_server_.emplace(loop_.executor(), clock_, net::small_body_options(),
                            [this](net::ServerRequest request) { return handle_health(std::move(request)); });
     HOLDFAST_TRY(health_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port));
-    std::printf("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());
-    std::fflush(stdout);
+    print_format("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());
     return success();
 }
 

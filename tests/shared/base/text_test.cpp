@@ -54,6 +54,25 @@ TEST(Text, ShortenedBetweenCharacters) {
     EXPECT_EQ(shortened("ab\u00E9d", 4), "ab\u00E9…");
 }
 
+TEST(Text, AbridgedKeepsBothEnds) {
+    EXPECT_EQ(abridged("file: " + std::string(999, 'x') + " is unknown"), "file: " + std::string(999, 'x') + " is unknown");
+    std::string word;
+    std::string words;
+    for (int i = 0; i < 100'000; ++i) {
+        word += "é";
+        words += "€ ";
+    }
+    for (const std::string& quoted : {word, words}) {
+        const std::string text = abridged("file: " + quoted + " is unknown");
+        EXPECT_TRUE(text.starts_with("file: ") && text.ends_with(" is unknown") && is_utf8(text)) << text;
+        EXPECT_LT(text.size(), 4000U);
+    }
+}
+
+TEST(Text, JsonKeepsItsValuesWithoutControls) {
+    EXPECT_EQ(json_without_controls("{\"a\":\"\xC2\x9B\x7F\"}\n"), "{\"a\":\"\\u009b\\u007f\"}\n");
+}
+
 TEST(Utf8, Checked) {
     EXPECT_TRUE(is_utf8(""));
     EXPECT_TRUE(is_utf8("h\u00E9 \U0001F989"));
