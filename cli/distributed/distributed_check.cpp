@@ -7,6 +7,7 @@
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/node_check.hpp"
+#include "cli/new_address.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
@@ -50,7 +51,20 @@ void check_folder(const fs::path& folder, const ClusterLock& lock, bool shares_e
                         [&list](const Finding& finding) { return list.add(finding); });
 }
 
-int check_all(const std::string& given, bool shares_elsewhere) {
+// The lock may come from another tool, and its deposits are already signed. A fee recipient can still be changed.
+Result<void> check_lock_addresses(const ClusterLock& lock, bool allow_unsafe) {
+    std::set<Address> withdrawals;
+    std::set<Address> fee_recipients;
+    for (const distributed::ValidatorAddresses& addresses : lock.definition.validators) {
+        withdrawals.insert(addresses.withdrawal);
+        fee_recipients.insert(addresses.fee_recipient);
+    }
+    const ethereum::PublicNetwork* network = ethereum::find_public_network(lock.definition.fork_version);
+    HOLDFAST_TRY(check_new_addresses("the lock's fee recipient", fee_recipients, network, true));
+    return check_new_addresses("the lock's withdrawal address", withdrawals, network, allow_unsafe);
+}
+
+int check_all(const std::string& given, bool shares_elsewhere, bool allow_unsafe) {
     std::error_code error;
     const bool is_file = fs::is_regular_file(given, error);
     const std::vector<fs::path> folders = is_file ? std::vector<fs::path>{} : node_folders(given);
@@ -66,6 +80,8 @@ int check_all(const std::string& given, bool shares_elsewhere) {
     if (list.failed() > 0)
         return fail(kProgram, std::to_string(list.failed()) + " of " + std::to_string(list.total()) +
                                   " checks failed: do not deposit or use this cluster");
+    if (const auto checked = check_lock_addresses(lock.value(), allow_unsafe); !checked)
+        return fail(kProgram, "do not deposit: " + checked.error().message);
     print_cluster_summary(lock.value(), is_file ? fs::path{given}.parent_path() : folders.front());
     list.print_unverified();
     if (lock.value().definition.version < distributed::kVersionWithRegistrations)
@@ -102,10 +118,12 @@ int run_distributed_check(const Words& words) {
                 .help = "accept node folders without key shares, because a remote signer or another client holds them",
                 .in_file = false},
                shares_elsewhere);
+    bool allow_unsafe = false;
+    declare_allow_unsafe_address(set, allow_unsafe);
     Words operands;
     const Form form{.program = kProgram, .operands = "FOLDER", .operands_min = 1, .operands_max = 1};
     if (const auto code = read_words(set, form, words, operands)) return *code;
-    return check_all(operands.front(), shares_elsewhere);
+    return check_all(operands.front(), shares_elsewhere, allow_unsafe);
 }
 
 }  // namespace holdfast::cli

@@ -33,6 +33,11 @@ std::set<std::filesystem::path> deposit_files_of(const std::string& path, const 
     return files;
 }
 
+Result<Json::Value> read_deposits(const std::filesystem::path& file) {
+    HOLDFAST_TRY(const std::string text, read_text_file(file.string(), kDepositDataBytesMax));
+    return parse_json(text);
+}
+
 // The deposit tools differ in whether they write the prefix.
 template <class Bytes>
 Result<Bytes> deposit_field(const Json::Value& deposit, const char* name) {
@@ -48,14 +53,33 @@ std::optional<ForkVersion> deposit_fork_version(const Json::Value& deposit) {
 
 }  // namespace
 
+std::set<Address> withdrawal_addresses_of(const std::string& path, const signing::KeyFolder& folder,
+                                          const std::vector<PublicKey>& keys) {
+    const std::set<PublicKey> wanted{keys.begin(), keys.end()};
+    std::set<Address> addresses;
+    for (const std::filesystem::path& file : deposit_files_of(path, folder)) {
+        const Result<Json::Value> deposits = read_deposits(file);
+        if (!deposits) continue;
+        for (const Json::Value& deposit : items(deposits.value())) {
+            const Result<PublicKey> key = deposit_field<PublicKey>(deposit, "pubkey");
+            const Result<Root> credentials = deposit_field<Root>(deposit, "withdrawal_credentials");
+            // Credentials that begin with 0x00 name a BLS key.
+            if (!key || !wanted.contains(key.value()) || !credentials || credentials.value().bytes.front() == 0) continue;
+            Address address;
+            std::ranges::copy(std::span{credentials.value().bytes}.last(Address::kSize), address.bytes.begin());
+            addresses.insert(address);
+        }
+    }
+    return addresses;
+}
+
 std::string foreign_deposit_warning(const std::string& path, const signing::KeyFolder& folder,
                                     const std::vector<PublicKey>& keys, const DepositNetwork& network) {
     const ethereum::PublicNetwork* ours = ethereum::find_public_network(network.genesis_validators_root);
     std::set<PublicKey> unmatched{keys.begin(), keys.end()};
     std::map<PublicKey, std::string> foreign;
     for (const std::filesystem::path& file : deposit_files_of(path, folder)) {
-        const Result<std::string> text = read_text_file(file.string(), kDepositDataBytesMax);
-        const Result<Json::Value> deposits = parse_json(text ? text.value() : "");
+        const Result<Json::Value> deposits = read_deposits(file);
         if (!deposits) continue;
         for (const Json::Value& deposit : items(deposits.value())) {
             const Result<PublicKey> key = deposit_field<PublicKey>(deposit, "pubkey");

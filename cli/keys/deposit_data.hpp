@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,5 +21,8 @@ struct DepositNetwork {
 // beside the keystores of `folder`. Unreadable files are ignored, because the keys do not need them.
 [[nodiscard]] std::string foreign_deposit_warning(const std::string& path, const signing::KeyFolder& folder,
                                                   const std::vector<PublicKey>& keys, const DepositNetwork& network);
+// The withdrawal addresses in the same files' deposits for `keys`.
+[[nodiscard]] std::set<Address> withdrawal_addresses_of(const std::string& path, const signing::KeyFolder& folder,
+                                                        const std::vector<PublicKey>& keys);
 
 }  // namespace holdfast::cli

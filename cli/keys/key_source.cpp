@@ -148,9 +148,12 @@ std::set<Address> fee_recipients_of(const signing::KeystoreLoad& load) {
     return addresses;
 }
 
-Result<void> check_fee_recipients(const KeySource& options, const std::set<Address>& addresses) {
+Result<void> check_addresses(const KeySource& options, const signing::KeyFolder& folder, const signing::KeystoreLoad& load) {
     const auto* network = ethereum::find_public_network(options.connection.cluster.chain.genesis_validators_root);
-    return check_new_addresses("fee recipient", addresses, network, options.allow_unsafe_address);
+    HOLDFAST_TRY(check_new_addresses("withdrawal address in the deposit data",
+                                     withdrawal_addresses_of(options.from.keystores, folder, load.loaded.keys), network,
+                                     options.allow_unsafe_address));
+    return check_new_addresses("fee recipient", fee_recipients_of(load), network, options.allow_unsafe_address);
 }
 
 void warn_of_foreign_deposits(const KeySource& options, const signing::KeyFolder& folder, const signing::KeystoreLoad& load) {

@@ -42,9 +42,10 @@ struct CheckedHistory {
 // reports how many keys this affects.
 [[nodiscard]] std::string drop_followed_addresses(const duties::ValidatorRegistry& target, signing::KeystoreLoad& load);
 [[nodiscard]] std::set<Address> fee_recipients_of(const signing::KeystoreLoad& load);
-// Applies check_new_addresses() on the protector cluster's chain. Without a cluster, the chain is unknown and nothing is
-// refused.
-[[nodiscard]] Result<void> check_fee_recipients(const KeySource& options, const std::set<Address>& addresses);
+// Applies check_new_addresses() to the keys' fee recipients and to the withdrawal addresses of their deposit data. Without a
+// protector cluster, the chain is unknown and nothing is refused.
+[[nodiscard]] Result<void> check_addresses(const KeySource& options, const signing::KeyFolder& folder,
+                                           const signing::KeystoreLoad& load);
 // Warns if the keys' deposit data is for another network than the protector cluster's, if there is a cluster.
 void warn_of_foreign_deposits(const KeySource& options, const signing::KeyFolder& folder, const signing::KeystoreLoad& load);
 // Warns if the keys' own fee recipients keep them from following a fee recipient file.

@@ -214,7 +214,7 @@ Result<int> add_keys(const AddOptions& options, const LocalInstance& instance) {
     if (!load) return fail(kAddProgram, load.error().message + "\nnothing was changed");
     if (options.fee_recipient) use_fee_recipient(*options.fee_recipient, load.value());
     const std::string followed = drop_followed_addresses(target, load.value());
-    if (const auto checked = check_fee_recipients(options, fee_recipients_of(load.value())); !checked)
+    if (const auto checked = check_addresses(options, folder.value(), load.value()); !checked)
         return complain(kAddProgram, {checked.error().message});
     if (!options.connection.json && !folder.value().keys.empty())
         print_text(describe_found(folder.value(), load.value()) + followed);

@@ -118,7 +118,7 @@ int import_keys(const KeyImportOptions& options) {
     const duties::ValidatorRegistry no_instance;
     const duties::ValidatorRegistry& target = installed ? installed.value().registry : no_instance;
     const std::string followed = drop_followed_addresses(target, load.value());
-    if (const auto checked = check_fee_recipients(options, fee_recipients_of(load.value())); !checked)
+    if (const auto checked = check_addresses(options, folder.value(), load.value()); !checked)
         return complain(kImportProgram, {checked.error().message});
     print_import_text(options, describe_found(folder.value(), load.value()) + followed);
     warn_of_target(target, load.value());

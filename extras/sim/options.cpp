@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <limits>
+#include <sstream>
 #include <vector>
 
 #include "extras/sim/replies.hpp"
@@ -318,7 +319,12 @@ ParsedOptions parse_options(int argc, const char* const* argv) {
     try {
         app.parse(argc, argv);
     } catch (const CLI::ParseError& error) {
-        return {std::nullopt, app.exit(error) == 0 ? 0 : 2};
+        std::ostringstream help;
+        std::ostringstream complaint;
+        const int code = app.exit(error, help, complaint);
+        print_text(help.view());
+        print_error_text(complaint.view());
+        return {std::nullopt, code == 0 ? 0 : 2};
     }
     Result<void> completed = complete(options, texts);
     if (texts.profile == "mainnet" && app.count("--preset") + app.count("--fork") + app.count("--fulu-epoch") > 0)

@@ -63,7 +63,7 @@ private:
     void add_object(Write write) {
         JsonWriter json;
         json.object([&] { write(json); });
-        out_ << (json_ ? json.take_line() : "") << std::flush;
+        out_ << (json_ ? json_without_controls(json.take_line()) : "") << std::flush;
     }
 };
 

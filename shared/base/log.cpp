@@ -70,7 +70,7 @@ void write_json_line(LogLevel level, std::string_view program, std::string_view 
         json.member("program", program);
         json.member("msg", message);
     });
-    write_line(level, json.take_line());
+    write_line(level, json_without_controls(json.take_line()));
 }
 
 // "2026-01-02 03:04:05.678 info  ", in local time.

@@ -92,14 +92,17 @@ constexpr auto kTestAccounts = std::to_array<std::string_view>({
     "0xa94f5374fce5edbc8e2a8697c15331677e6ebf0b",
 });
 
-// Of the Beacon and Keymanager API specifications, and of older versions of this project's manual.
+// Of the API specifications, of older versions of this project's manual, and of Lighthouse's and Nimbus's manuals.
 constexpr auto kExampleAddresses = std::to_array<std::string_view>(
-    {"0xabcf8e0d4e9587369b2301d0790347320302cc09", "0x71c7656ec7ab88b098defb751b7401b5f6d8976f"});
+    {"0xabcf8e0d4e9587369b2301d0790347320302cc09", "0x71c7656ec7ab88b098defb751b7401b5f6d8976f",
+     "0x25c4a76e7d118705e7ea2e9b7d8c59930d8acd3b", "0x70e47c843e0f6ab0991a3189c28f2957eb6d3842"});
 
-constexpr auto kBurnAddresses = std::to_array<std::string_view>(
-    {"0xdead000000000000000000000000000000000000", "0xdead000000000000000042069420694206942069",
-     "0xdeaddeaddeaddeaddeaddeaddeaddeaddeaddead", "0xdeadbeefdeadbeefdeadbeefdeadbeefdeadbeef",
-     "0xeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee", "0xffffffffffffffffffffffffffffffffffffffff"});
+// The last is mainnet's deposit contract.
+constexpr auto kBurnAddresses =
+    std::to_array<std::string_view>({"0xdead000000000000000000000000000000000000", "0xdead000000000000000042069420694206942069",
+                                     "0xdeaddeaddeaddeaddeaddeaddeaddeaddeaddead", "0xdeadbeefdeadbeefdeadbeefdeadbeefdeadbeef",
+                                     "0xeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee", "0xffffffffffffffffffffffffffffffffffffffff",
+                                     "0x00000000219ab540356cbb839cbe05303d7705fa"});
 // Nobody can find the key of an address with this many zeros. They include 0x00..01 and 0x00..dead.
 constexpr std::string_view kBurnPrefix = "0x00000000000000000000000000000000";
 

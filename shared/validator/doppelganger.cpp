@@ -103,7 +103,7 @@ Doppelganger::Shortcut Doppelganger::shortcut(const PublicKey& key, std::optiona
     const std::optional<Epoch> last = use == last_use_.end() ? recorded : std::max(recorded, std::optional{use->second.epoch});
     if (last && *last + kSilentEpochs >= now && watched_.contains(key)) return Shortcut::kRecentEpochs;
     if (!check_gaps_ || imported_.contains(key)) return Shortcut::kNone;
-    const bool expired = !last || *last + kQuickCheckEpochs < now;
+    const bool expired = !last || *last + quick_check_epochs_ < now;
     return expired && in_force(SafetyRule::kQuickCheckExpires) ? Shortcut::kExpired : Shortcut::kRecentEpochs;
 }
 

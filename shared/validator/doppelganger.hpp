@@ -49,7 +49,8 @@ public:
     };
 
     // `check_gaps`: after more than two epochs without a signature, the recent blocks replace the full wait.
-    explicit Doppelganger(bool check_gaps = true) : check_gaps_{check_gaps} {}
+    explicit Doppelganger(bool check_gaps = true, std::uint64_t quick_check_epochs = kQuickCheckEpochs)
+        : check_gaps_{check_gaps}, quick_check_epochs_{quick_check_epochs} {}
 
     // Watched from `now` on; in the chain's first two epochs there is nothing to see, and they are cleared. Keys that are here
     // already stay as they are.
@@ -118,6 +119,7 @@ private:
     };
 
     bool check_gaps_;
+    std::uint64_t quick_check_epochs_;
     Epoch outage_end_;
     std::unordered_map<PublicKey, LastUse> last_use_;
     std::map<PublicKey, Epoch> watched_;

@@ -189,7 +189,6 @@ InputCollector::InputCollector(const SetupFlags& flags, const Layout& layout, Pr
 
 Result<SetupInputs> InputCollector::collect() {
     inputs_.alarms = flags_.alarms();
-    inputs_.allow_unsafe_address = flags_.allow_unsafe_address;
     HOLDFAST_TRY(collect_nodes());
     HOLDFAST_TRY(collect_keys());
     HOLDFAST_TRY(confirm_network());
@@ -304,6 +303,7 @@ Result<void> InputCollector::accept_keys(const std::string& folder) {
     inputs_.key_origin = folder;
     foreign_deposits_ = foreign_deposit_warning(folder, found, inputs_.keys.loaded.keys,
                                                 {inputs_.chain.genesis_validators_root, genesis_fork_version_});
+    withdrawal_addresses_ = withdrawal_addresses_of(folder, found, inputs_.keys.loaded.keys);
     inputs_.proposer_config = found.proposer_config;
     if (inputs_.keys.fee_recipient_files.empty()) return success();
     print_line(smartnode_warning(folder));
@@ -354,27 +354,37 @@ void InputCollector::print_validators() {
 }
 
 Result<void> InputCollector::collect_fee_recipient() {
-    return resolve_input(
-        "fee-recipient", flags_.fee_recipient, "Fee recipient address, or none", "",
-        "is required: the address that receives your block fees, or `none` to leave it to the beacon nodes",
-        [this](const std::string& text) -> Result<void> {
-            if (text == kNoneValue) return success();
-            HOLDFAST_TRY(const Address address, duties::parse_fee_recipient(text));
-            HOLDFAST_TRY(check_new_addresses("fee recipient", {address},
-                                             ethereum::find_public_network(inputs_.chain.genesis_validators_root),
-                                             flags_.allow_unsafe_address));
-            inputs_.fee_recipient = text;
-            return success();
-        });
+    return resolve_input("fee-recipient", flags_.fee_recipient, "Fee recipient address, or none", "",
+                         "is required: the address that receives your block fees, or `none` to leave it to the beacon nodes",
+                         [this](const std::string& text) -> Result<void> {
+                             if (text == kNoneValue) return success();
+                             HOLDFAST_TRY(const Address address, duties::parse_fee_recipient(text));
+                             HOLDFAST_TRY(check_fee_recipients("fee recipient", {address}));
+                             inputs_.fee_recipient = text;
+                             return success();
+                         });
+}
+
+Result<void> InputCollector::check_fee_recipients(const std::string& what, const std::set<Address>& addresses) {
+    const ethereum::PublicNetwork* network = ethereum::find_public_network(inputs_.chain.genesis_validators_root);
+    HOLDFAST_TRY(check_new_addresses(what, addresses, network, flags_.allow_unsafe_address));
+    // The instance's option also hides later mistakes, so it is set only if it is needed.
+    const auto is_unsafe = [network](const Address& address) {
+        return ethereum::find_unsafe_address(address, network).has_value();
+    };
+    if (flags_.allow_unsafe_address && std::ranges::any_of(addresses, is_unsafe)) inputs_.allow_unsafe_address = true;
+    return success();
 }
 
 void InputCollector::check_folder_addresses() {
-    std::set<Address> addresses = fee_recipients_of(inputs_.keys);
-    if (!inputs_.fee_recipient_file.empty()) addresses.insert(inputs_.file_address);
-    const Result<void> checked =
-        check_new_addresses("fee recipient in " + inputs_.key_origin, addresses,
+    std::set<Address> fee_recipients = fee_recipients_of(inputs_.keys);
+    if (!inputs_.fee_recipient_file.empty()) fee_recipients.insert(inputs_.file_address);
+    const Result<void> fees = check_fee_recipients("fee recipient in " + inputs_.key_origin, fee_recipients);
+    if (!fees) problems_.push_back(fees.error().message);
+    const Result<void> withdrawals =
+        check_new_addresses("withdrawal address in the deposit data", withdrawal_addresses_,
                             ethereum::find_public_network(inputs_.chain.genesis_validators_root), flags_.allow_unsafe_address);
-    if (!checked) problems_.push_back(checked.error().message);
+    if (!withdrawals) problems_.push_back(withdrawals.error().message);
 }
 
 Result<void> InputCollector::collect_history() {

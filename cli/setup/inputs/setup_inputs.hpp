@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -83,7 +84,8 @@ private:
     std::size_t active_{0};                            // active validators, according to that node
     std::optional<ForkVersion> genesis_fork_version_;  // likewise
     std::vector<std::string> synced_nodes_;
-    std::string foreign_deposits_;  // a warning about the key folder's deposit data
+    std::string foreign_deposits_;            // a warning about the key folder's deposit data
+    std::set<Address> withdrawal_addresses_;  // of that data
     Problems problems_;
 
     // Passes `given` to `accept_input`, or prompts until `accept_input` succeeds. Missing or invalid flags are added to
@@ -98,6 +100,7 @@ private:
     Result<void> confirm_network();
     void collect_signers();
     Result<void> collect_fee_recipient();
+    Result<void> check_fee_recipients(const std::string& what, const std::set<Address>& addresses);
     void check_folder_addresses();
     Result<void> collect_history();
     Result<void> accept_history(const std::string& file);

@@ -123,13 +123,20 @@ std::optional<Epoch> DoppelgangerWatch::stored_clearance(const PublicKey& key) c
     return halts_.unless_imported_since(key, rule_.unless_superseded(key, stored->second));
 }
 
-void DoppelgangerWatch::note_absence(std::size_t keys) {
+// The operator is told only of an installation that was absent as a whole. A current head shows that the clock is not just
+// fast, and that the wait has begun.
+void DoppelgangerWatch::note_absence(const SignatureRecords& records, const std::vector<PublicKey>& expired) {
+    const std::optional<Slot> signed_in = records.latest_own_slot();
+    const bool signs = signed_in && nodes_.spec().epoch_of(*signed_in) + Doppelganger::kSilentEpochs >= current_epoch();
+    const auto is_active = [this](const PublicKey& key) { return active_().contains(key); };
+    const auto keys =
+        signs || !follows_chain(current_slot()) ? 0 : static_cast<std::size_t>(std::ranges::count_if(expired, is_active));
     if (std::exchange(after_absence_, keys > 0) || keys == 0) return;
     log_warn(
         "Doppelganger detection: {} not signed here for more than {} epochs, so the full wait applies. If the keys have moved "
         "to "
         "another client, stop this installation now",
-        count_text(keys, "key has", "keys have"), Doppelganger::kQuickCheckEpochs);
+        count_text(keys, "key has", "keys have"), quick_check_epochs());
 }
 
 Task<bool> DoppelgangerWatch::review(SteadyTime deadline) {
@@ -162,7 +169,7 @@ Task<bool> DoppelgangerWatch::review(SteadyTime deadline) {
         if (rule_.allows(key)) unsure_.erase(key);
         if (!rule_.allows(key)) recent.keys.emplace(key, *recorded);
     }
-    note_absence(after_gap.expired.size());
+    note_absence(records.value(), after_gap.expired);
     if (!recent.keys.empty()) seek_since_last_signature(records.value(), recent);
     const bool recent_done = co_await clear_by_blocks(std::move(recent), deadline);
     if (!recent_done) co_return false;

@@ -42,13 +42,19 @@ DoppelgangerWatch::DoppelgangerWatch(Clock& clock, beacon::BeaconNodes& nodes, p
       active_{std::move(active)},
       on_change_{std::move(on_change)},
       options_{options},
-      rule_{options.check_gaps},
+      rule_{options.check_gaps, quick_check_epochs()},
       node_liveness_{clock, nodes, options.call_timeout},
       chain_liveness_{clock, nodes, blocks, options.call_timeout},
       clock_offset_{wall_offset_of(clock)} {
     HOLDFAST_ASSERT(!options.enabled || options.records != nullptr);
     if (options.enabled) foreign_.emplace(clock, nodes, quorum, *options.records, slots, options.call_timeout);
     if (options.enabled) evidence_.subscribe([this](const std::vector<Evidence>& proven) { on_evidence(proven); });
+}
+
+// On Gnosis, the usual number of epochs is shorter than a power cut of an hour.
+std::uint64_t DoppelgangerWatch::quick_check_epochs() const {
+    constexpr std::uint64_t kGnosisSlotsPerEpoch = 16;
+    return Doppelganger::kQuickCheckEpochs * (nodes_.spec().slots_per_epoch() == kGnosisSlotsPerEpoch ? 2 : 1);
 }
 
 void DoppelgangerWatch::add(const std::vector<PublicKey>& keys) {
@@ -492,8 +498,8 @@ HealthCheck DoppelgangerWatch::check() const {
     if (check.ok && after_absence_ && !rule_.watched().empty()) {
         check.ok = false;
         check.problem = health::ProblemCode::kLongAbsence;
-        check.detail = "keys have not signed here for more than " + std::to_string(Doppelganger::kQuickCheckEpochs) +
-                       " epochs; " + check.detail;
+        check.detail =
+            "keys have not signed here for more than " + std::to_string(quick_check_epochs()) + " epochs; " + check.detail;
     }
     if (const std::string halt = halts_.explain(HaltWatch::Reason::kSecondSigner); !halt.empty()) {
         check.ok = false;

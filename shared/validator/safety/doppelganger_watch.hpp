@@ -151,6 +151,7 @@ private:
     bool stops_all_{false};
     std::string accusation_;
 
+    [[nodiscard]] std::uint64_t quick_check_epochs() const;
     [[nodiscard]] Epoch current_epoch() const;
     [[nodiscard]] WallTime late_in(Epoch epoch) const;
     [[nodiscard]] Validators watched_before(Epoch epoch) const;
@@ -172,7 +173,7 @@ private:
     void note_imports(const SignatureRecords& records);
     void on_imported(const std::map<PublicKey, Epoch>& targets);
     Task<Result<ForeignMessages>> judge_open();
-    void note_absence(std::size_t keys);
+    void note_absence(const SignatureRecords& records, const std::vector<PublicKey>& expired);
     void note_earlier_use(const SignatureRecords& records);
     [[nodiscard]] std::optional<Epoch> last_signed(const SignatureRecords& records, const PublicKey& key) const;
     [[nodiscard]] std::optional<Epoch> stored_clearance(const PublicKey& key) const;

@@ -8,7 +8,7 @@ from installed_pair import BOTH, HOSTS, PairTest
 from machine import LONG
 
 
-class Absence(PairTest):
+class AbsenceTest(PairTest):
     nodes = 2
     validators = 1
     proposals_of_ours = 0
@@ -36,6 +36,8 @@ class Absence(PairTest):
     def absences(self) -> list[str]:
         return [one["state"] for one in self.phone.received if one.get("code") == "long_absence"]
 
+
+class Absence(AbsenceTest):
     def test_only_a_long_power_cut_costs_the_full_wait(self) -> None:
         self.install()
         self.assertEqual(self.attested(self.cut_power(28) + 1, 2), [1, 1])
@@ -57,3 +59,13 @@ class Absence(PairTest):
             install.kill()
         epoch = self.cut_power(0)
         self.assertEqual(self.attested(epoch + 1, 1), [1])
+
+
+class OnGnosis(AbsenceTest):
+    preset = "gnosis"
+    slot_ms = 5000
+
+    def test_an_hour_costs_no_wait(self) -> None:
+        self.install()
+        hour = 3_600_000 // (self.slot_ms * self.chain.time.slots_per_epoch)
+        self.assertEqual(self.attested(self.cut_power(hour) + 1, 2), [1, 1])

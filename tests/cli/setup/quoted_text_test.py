@@ -36,6 +36,8 @@ class QuotedText(PairTest):
                        "p1=http://127.0.0.1:7701"),
                       ("distributed", "identity", odd + "4", "--url", "https://127.0.0.1:3610"), ("keys", ODD)):
             self.assertIn("a?[2J???b", self.assert_harmless(*words), words)
+        self.assert_harmless("--log-format", "json", "--config", odd, name="holdfast-protector")
+        self.assert_harmless("--" + ODD, name="holdfast-sim")
         primary.holdfast("set", "--graffiti", "a\u009b\u202eb")
         listed = json.loads(self.assert_harmless("keys", "list", "--json", *keys))
         self.assertIn(json.dumps("a\u009b\u202eb"), json.dumps(listed))

@@ -1,5 +1,6 @@
 """Goal: fees and stake never go to a well-known test or burn address by mistake, and no installation stops for one.
 Method: the commands on a simulated chain with mainnet's genesis, in virtual time."""
+import json
 import os
 import pathlib
 
@@ -44,6 +45,15 @@ class UnsafeAddress(PairTest):
         self.assertIn("its private key is public", printed)
         self.assertIn("allow-unsafe-address = true", machine.read("primary.toml"))
 
+    def test_deposit_data_that_withdraws_to_it_is_refused(self) -> None:
+        deposit = {"pubkey": self.pubkeys()[0][2:], "withdrawal_credentials": "01" + "00" * 11 + PUBLIC[2:], "fork_version": "00000000"}
+        pathlib.Path(self.keystores, "deposit_data-1.json").write_text(json.dumps([deposit]))
+        machine = self.make_machine()
+        words = ["setup", *(NEW if word == PUBLIC else word for word in self.inputs()), *machine.ports()]
+        self.assertIn(f"withdrawal address in the deposit data: {PUBLIC}", machine.holdfast(*words, start="print", code=2))
+        machine.holdfast(*words, INSIST, start="print")
+        self.assertNotIn("allow-unsafe-address", machine.read("primary.toml"))
+
     def test_a_new_single_service_refuses_it(self) -> None:
         status, protector = free_ports(2)
         process = self.run_.start("run", [program("holdfast"), "run", "--data-dir", self.run_.path("data"), "--beacon-nodes",
@@ -64,6 +74,8 @@ class UnsafeAddress(PairTest):
         self.assertIn("Never use it on mainnet", create("hoodi", code=0))
         create("mainnet", INSIST, code=0)
         node = self.run_.path("mainnet/node0")
+        self.assertRegex(self.holdfast("distributed", "check", node, code=1), f"do not deposit: .*{PUBLIC}")
+        self.holdfast("distributed", "check", node, INSIST)
         output = ("--all", "--yes", "--output", self.run_.path("partial.json"))
         self.assertIn(INSIST, self.holdfast("distributed", "deposit", "sign", node, "--amount", 32, *output, code=1))
         self.assertIn(INSIST, self.holdfast("distributed", "fee-recipient", "sign", node, "--fee-recipient", BURN,

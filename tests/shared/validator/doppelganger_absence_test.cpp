@@ -55,6 +55,24 @@ TEST_F(DoppelgangerAbsenceTest, LongAbsenceGetsTheFullWaitAlsoAfterAnotherRestar
     expect_cleared_after(43);
 }
 
+TEST_F(DoppelgangerAbsenceTest, NoAbsenceIsReportedWhileOtherKeysSign) {
+    quorum.proved[Epoch{7}] = {key_of(0)};
+    record_attestation(39, 1);
+    begin_in(40);
+    EXPECT_FALSE(watch->allows(key_of(0)));
+    EXPECT_TRUE(watch->check().ok);
+}
+
+TEST_F(DoppelgangerAbsenceTest, AbsenceIsReportedOnlyWhenTheNodesHaveReturned) {
+    begin_on_duty();
+    set_nodes_down(true);
+    follow_to(45 * 8);
+    EXPECT_FALSE(watch->check().problem);
+    set_nodes_down(false);
+    follow_to((45 * 8) + 3);
+    EXPECT_TRUE(watch->check().problem);
+}
+
 TEST_F(DoppelgangerAbsenceTest, RecentBlocksStillRevealTheOtherClientAfterALongAbsence) {
     quorum.proved[Epoch{7}] = keys();
     put_attestation(39, 2);
