@@ -16,6 +16,16 @@ std::string chain_name_of(const Root& genesis_validators_root) {
     return found == nullptr ? std::string{} : std::string{found->name};
 }
 
+std::string describe_chain(const Root& genesis_validators_root) {
+    const std::string name = chain_name_of(genesis_validators_root);
+    return name.empty() ? "genesis " + to_short_hex(genesis_validators_root) : name;
+}
+
+std::string describe_other_chain(const std::string& subject, const Root& other, const Root& installed) {
+    return subject + " is on another chain: " + describe_chain(other) + ", but this installation is for " +
+           describe_chain(installed) + ". " + kNetworkChangeAdvice;
+}
+
 std::string chain_names() {
     std::string all;
     for (const ethereum::PublicNetwork& one : ethereum::public_networks())

@@ -21,13 +21,6 @@ namespace fs = std::filesystem;
 constexpr const char* kStandardCluster = "/etc/holdfast/cluster.toml";
 constexpr std::size_t kCertificateBytesMax = 1U << 20U;
 
-Result<std::string> standard_cluster(const std::string& run_data_dir) {
-    HOLDFAST_TRY(const std::optional<Layout> run, find_run_installation(run_data_dir, kClusterVariable));
-    if (run) return run->cluster_file().string();
-    const std::string named = path_variable(kClusterVariable);
-    return named.empty() ? std::string{kStandardCluster} : named;
-}
-
 // Those whose certificates and keys are in the folder.
 std::vector<std::string> identities_in(const fs::path& folder, protection::Role role) {
     std::vector<std::string> names;
@@ -49,7 +42,10 @@ std::vector<std::string> identities_in(const fs::path& folder, protection::Role 
 // The only one there is.
 void find_person(Identity& identity, const fs::path& folder, bool take_it, Problems& problems) {
     std::vector<std::string> names = identities_in(folder, protection::Role::kOperator);
-    if (names.empty() && identity.reads_only_status) names = identities_in(folder, protection::Role::kMember);
+    if (names.size() != 1 && identity.reads_only_status) {
+        std::vector<std::string> members = identities_in(folder, protection::Role::kMember);
+        if (names.empty() || members.size() == 1) names = std::move(members);
+    }
     if (names.size() == 1 && take_it) {
         identity.person = names.front();
         return;
@@ -103,6 +99,13 @@ void understand(Identity& identity, Identity::Need need, Problems& problems) {
 }
 
 }  // namespace
+
+Result<std::string> standard_cluster(const std::string& run_data_dir) {
+    HOLDFAST_TRY(const std::optional<Layout> run, find_run_installation(run_data_dir, kClusterVariable));
+    if (run) return run->cluster_file().string();
+    const std::string named = path_variable(kClusterVariable);
+    return named.empty() ? std::string{kStandardCluster} : named;
+}
 
 void Identity::declare_identity(OptionSet& set, Need need) {
     const bool cluster_required = need != Need::kNone;

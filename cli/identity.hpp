@@ -5,6 +5,7 @@
 #include <string>
 
 #include "shared/base/config.hpp"
+#include "shared/base/result.hpp"
 #include "shared/net/http.hpp"
 #include "shared/protection/cluster.hpp"
 
@@ -17,7 +18,7 @@ struct Identity {
     std::string certificate;
     std::string key;
     std::string run_data_dir;  // of a `holdfast run`; not an option with Need::kIfThere
-    // If so, a machine without an operator, such as a witness, uses its protector's certificate.
+    // If so, a machine without exactly one operator, such as a witness, uses its protector's certificate.
     bool reads_only_status{false};
 
     // Of the cluster file, if one was named.
@@ -30,5 +31,8 @@ struct Identity {
     enum class Need : std::uint8_t { kNone, kIfThere, kCluster };
     void declare_identity(OptionSet& set, Need need);
 };
+
+// The cluster file of a command without --cluster. It need not exist.
+[[nodiscard]] Result<std::string> standard_cluster(const std::string& run_data_dir);
 
 }  // namespace holdfast::cli

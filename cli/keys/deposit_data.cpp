@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "cli/chains.hpp"
 #include "cli/command.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/json_tree.hpp"
@@ -96,8 +97,7 @@ std::string foreign_deposit_warning(const std::string& path, const signing::KeyF
         }
     }
     if (foreign.empty()) return {};
-    const std::string chain =
-        ours == nullptr ? "the chain with genesis " + to_short_hex(network.genesis_validators_root) : std::string{ours->name};
+    const std::string chain = (ours == nullptr ? "the chain with " : "") + describe_chain(network.genesis_validators_root);
     return "the deposit data of " + count_text(foreign.size(), "key") + " is for another network: " + foreign.begin()->second +
            ", but this installation follows " + chain + ". A validator that is deposited there would miss all its duties";
 }

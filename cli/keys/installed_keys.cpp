@@ -121,7 +121,7 @@ void add_signer_keys(const OptionValues& options, Installation& installation) {
     const std::set<PublicKey> keys =
         named == options.end() ? std::set<PublicKey>{} : signing::read_key_list(named->second.items, problems);
     installation.registry.set_remote_keys({keys.begin(), keys.end()});
-    if (keys.empty() || !problems.empty()) installation.unknown.emplace_back("the keys at --remote-signer");
+    if (keys.empty() || !problems.empty()) installation.unknown.emplace_back(kUnlistedSignerKeys);
 }
 
 // What the folder's files say about a key that is stored elsewhere. A default stays a default.

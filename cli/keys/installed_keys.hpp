@@ -12,6 +12,9 @@
 
 namespace holdfast::cli {
 
+// In Installation::unknown.
+inline constexpr const char* kUnlistedSignerKeys = "the keys at --remote-signer";
+
 struct Installation {
     std::unique_ptr<keymanager::KeyRegistry> book;  // the registry refers to it
     duties::ValidatorRegistry registry;

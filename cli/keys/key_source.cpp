@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <set>
 
+#include "cli/chains.hpp"
 #include "cli/keys/deposit_data.hpp"
 #include "cli/keys/key_copies.hpp"
 #include "cli/new_address.hpp"
@@ -87,7 +88,11 @@ Problems check_history(const KeySource& options, const std::vector<PublicKey>& k
     const bool has_file = !options.history.empty() && options.history != kNoHistory;
     if (has_file) {
         Result<History> read = read_history(options.history, options.connection.cluster.chain);
-        if (!read) return {"slashing-protection-file: " + read.error().message};
+        if (!read) {
+            const bool is_foreign = read.error().message.find("is for another chain") != std::string::npos;
+            return {"slashing-protection-file: " + read.error().message + (is_foreign ? ". " : "") +
+                    (is_foreign ? kNetworkChangeAdvice : "")};
+        }
         checked.history = std::move(read).value();
     }
     const protection::ImportFindings findings = check_import(options.connection, keys, checked.history);
@@ -160,7 +165,7 @@ void warn_of_foreign_deposits(const KeySource& options, const signing::KeyFolder
     if (options.connection.cluster.members.empty()) return;
     const std::string warning = foreign_deposit_warning(options.from.keystores, folder, load.loaded.keys,
                                                         {options.connection.cluster.chain.genesis_validators_root});
-    if (!warning.empty()) print_warning(warning);
+    if (!warning.empty()) print_warning(warning + ". " + kNetworkChangeAdvice);
 }
 
 void warn_of_fee_recipient_files(const duties::ValidatorRegistry& target, const signing::KeystoreLoad& load) {

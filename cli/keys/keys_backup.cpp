@@ -9,7 +9,7 @@
 #include "cli/keys/keys_commands.hpp"
 #include "cli/keys/keystore_search.hpp"
 #include "cli/keys/removal_checks.hpp"
-#include "cli/protector_probe.hpp"
+#include "cli/protection/signing_instances.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/output.hpp"
@@ -73,18 +73,6 @@ Result<std::size_t> back_up(const BackupOptions& options, signing::KeyFolder cho
     return load.loaded.keys.size();
 }
 
-// Stopping one instance of a pair only moves the duties to the other.
-std::string describe_signer(Connection connection) {
-    connection.wait = {};
-    protection::Tenure latest;
-    for (const ProtectorProbe& probe : probe_protectors(connection)) {
-        if (probe.answer && probe.answer->tenure.generation > latest.generation) latest = probe.answer->tenure;
-    }
-    return latest.holder.empty()
-               ? ""
-               : " The instance `" + latest.holder + "` took duty last, and signs with them for as long as it runs.";
-}
-
 int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& keys) {
     Result<Installation> found = find_installed_keys(options.from, options.data_dir);
     if (!found) return fail(kBackupProgram, found.error().message);
@@ -98,17 +86,26 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
     if (!problems.empty()) return complain(kBackupProgram, problems);
     if (chosen.keys.empty()) return fail(kBackupProgram, "there is no keystore of an enabled key");
     std::vector<duties::RegistryEntry> entries;
+    std::vector<PublicKey> copied;
     for (signing::FoundKey& key : chosen.keys) {
+        if (key.named) copied.push_back(*key.named);
         entries.push_back(installation.entry_of(key));
         installation.prepare_copy(key, false);
     }
     const signing::SettingsTexts defaults = take_default_files(installation.folder, chosen.keys);
     const Result<std::size_t> count = back_up(options, std::move(chosen), defaults);
     if (!count) return fail(kBackupProgram, count.error().message + "\nthe backup is incomplete");
+    const SigningInstances instances = options.without_history
+                                           ? SigningInstances{.unknown = "--without-history does not contact the protectors"}
+                                           : find_signing_instances(options.connection, copied);
     if (options.connection.json) {
         JsonWriter json;
-        json.object([&] { json.count("keys", count.value()); });
+        json.object([&] {
+            json.count("keys", count.value());
+            write_signing(json, instances);
+        });
         print_json(json.take_line());
+        warn_unless_halted(instances);
         return kExitDone;
     }
     print_format(
@@ -124,9 +121,7 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
             "The backup does not cover anything signed from now on. If the current protectors are lost too, wait two\n"
             "epochs after the last attestation before signing with the copies.\n");
     }
-    print_text(describe_recipients(entries) + "\nA backup does NOT stop the keys." +
-               (options.without_history ? "" : describe_signer(options.connection)) +
-               "\nTo move them to another client, use `holdfast keys delete`; otherwise they can be slashed.\n");
+    print_text(describe_recipients(entries) + "\nA backup does NOT stop the keys.\n" + describe(instances));
     return kExitDone;
 }
 

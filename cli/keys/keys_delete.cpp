@@ -10,6 +10,7 @@
 #include "cli/keys/keys_commands.hpp"
 #include "cli/pair/local_instance.hpp"
 #include "cli/protection/halts.hpp"
+#include "cli/protection/signing_instances.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
@@ -147,17 +148,24 @@ Result<void> choose_all_keys(const DeleteOptions& options, Installation& install
                              "stop all " + count_text(plan.keys.size(), "validator"));
 }
 
-std::string describe_removal(const Installation& installation, const RemovalPlan& plan, const Removal& removal) {
-    const std::string to = plan.to.string();
-    std::vector<duties::RegistryEntry> entries;
+// The keys that are in neither the destination nor the folder beside it.
+std::set<PublicKey> keys_without_copy(const RemovalPlan& plan) {
     std::set<PublicKey> absent = plan.keys;
-    for (const signing::FoundKey& file : plan.used.keys) {
-        if (installation.entry_of(file).status == duties::KeyStatus::kEnabled) entries.push_back(installation.entry_of(file));
-    }
     for (const std::filesystem::path& folder : {plan.to, plan.unused_folder()}) {
         const Result<signing::KeyFolder> copies = copies_in(folder, {plan.keys.begin(), plan.keys.end()});
         if (!copies) continue;
         for (const signing::FoundKey& file : copies.value().keys) absent.erase(file.named.value_or(PublicKey{}));
+    }
+    return absent;
+}
+
+std::string describe_removal(const Installation& installation, const RemovalPlan& plan, const Removal& removal,
+                             const SigningInstances& instances) {
+    const std::string to = plan.to.string();
+    std::vector<duties::RegistryEntry> entries;
+    const std::set<PublicKey> absent = keys_without_copy(plan);
+    for (const signing::FoundKey& file : plan.used.keys) {
+        if (installation.entry_of(file).status == duties::KeyStatus::kEnabled) entries.push_back(installation.entry_of(file));
     }
     for (const PublicKey& key : absent) {
         if (installation.book->allows(key) && plan.stopped.contains(key)) entries.push_back(installation.registry.find(key));
@@ -191,7 +199,7 @@ std::string describe_removal(const Installation& installation, const RemovalPlan
     if (removal.deleted_at_instance > 0)
         text += "Deleted " + count_text(removal.deleted_at_instance, "key") + " at " +
                 LocalInstance::confirmed(removal.response) + ".\n";
-    return text + "The protectors now refuse these keys for every instance.\n" +
+    return text + describe(instances) +
            (plan.running ? "In a pair, repeat this command on the other machine: its key folder may still have their files.\n"
                          : "Remove them from any other instance too, and restart each instance that had them.\n");
 }
@@ -211,6 +219,17 @@ void print_delete_advice(const DeleteOptions& options, const RemovalPlan& plan, 
         "  %s\n"
         "  holdfast keys %s --from %s\n",
         lift_command(options.connection, plan).c_str(), plan.running ? "add" : "import", shell_word(options.to).c_str());
+}
+
+// A script must not take the destination for a copy of every key. Keys at a remote signer, and those that an earlier removal
+// has handed out, are not expected there.
+bool destination_lacks_keys(const Installation& installation, const RemovalPlan& plan) {
+    if (plan.only_copy_unused) return true;
+    if (!plan.all || std::ranges::find(installation.unknown, kUnlistedSignerKeys) != installation.unknown.end()) return false;
+    // The other machine may have the only keystore.
+    return std::ranges::any_of(keys_without_copy(plan), [&](const PublicKey& key) {
+        return plan.stopped.contains(key) && installation.registry.location(key) == duties::KeyLocation::kUnknown;
+    });
 }
 
 // Returns the exit code, or the reason for exit code 1.
@@ -233,22 +252,25 @@ Result<int> delete_keys(const DeleteOptions& options, const Words& operands) {
     if (unconfirmed)
         report_error(kDeleteProgram,
                      "warning: the other instance has not confirmed the deletion; the halt stops the keys there");
+    const SigningInstances instances =
+        find_signing_instances(options.connection, std::vector<PublicKey>{plan.keys.begin(), plan.keys.end()});
     if (options.connection.json) {
         JsonWriter json;
         json.object([&] {
             json.count("deleted", plan.keys.size());
             json.count("first_safe_epoch", removal.first_safe_epoch);
             if (!plan.unused.keys.empty()) json.member("disabled_folder", plan.unused_folder().string());
+            write_signing(json, instances);
         });
         print_json(json.take_line());
+        warn_unless_halted(instances);
         if (!plan.unused.keys.empty())
             print_warning("keys that were disabled, deleted or halted earlier are in " + plan.unused_folder().string());
     } else {
-        print_text(describe_removal(installation, plan, removal));
+        print_text(describe_removal(installation, plan, removal, instances));
         print_delete_advice(options, plan, removal);
     }
-    // A script must not take the destination for a copy of every key that it named.
-    if (!plan.all && plan.only_copy_unused) return kExitPartly;
+    if (destination_lacks_keys(installation, plan)) return kExitPartly;
     return removal.files_left.empty() && removal.left_in_store == 0 && !unconfirmed ? kExitDone : kExitPartly;
 }
 
@@ -298,9 +320,8 @@ int run_keys_delete(const Words& words) {
         "stop keys at both instances, and move them with their slashing-protection data to a folder for another client",
         "Examples:\n  holdfast keys delete 0x8f.. --to /mnt/usb/leaving\n  holdfast keys delete --all --to /mnt/usb/leaving\n"
         "\nKEY is a public key, or an index or abbreviated key from `holdfast validators`.\n"
-        "\nExit codes: 0 done, 3 done but the other instance has not confirmed it, a named key went to DIR-disabled, or "
-        "another\nfile in the folder also has one "
-        "of the keys, 1 failed, 2 usage error.\n"};
+        "\nExit codes: 0 done, 3 done but the other instance has not confirmed it, the destination did not get all keys, or\n"
+        "another file in the folder also has one of the keys, 1 failed, 2 usage error.\n"};
     declare_delete(set, options);
     Words operands;
     const Form form{.program = kDeleteProgram, .operands = "KEY...", .operands_max = protection::kRequestKeysMax};

@@ -1,10 +1,13 @@
 // holdfast status
 
+#include <filesystem>
 #include <list>
 
+#include "cli/layout.hpp"
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/instance_commands.hpp"
 #include "cli/pair/status_text.hpp"
+#include "cli/protection/signing_instances.hpp"
 #include "cli/protection/witness_status.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/output.hpp"
@@ -108,6 +111,25 @@ int print_status_json(const std::vector<InstanceAddress>& addresses) {
     return kExitDone;
 }
 
+// The cluster file of the installation that the options select. Empty if there is none, or if that is not known.
+std::string cluster_file_of(const InstanceOptions& options) {
+    if (!options.cluster_file.empty() || !options.urls.empty()) return options.cluster_file;
+    const Result<std::string> standard = standard_cluster(options.run_data_dir);
+    std::filesystem::path file = standard ? standard.value() : "";
+    if (!options.socket.empty())
+        file = Layout{std::filesystem::path{options.socket}.parent_path().parent_path().parent_path()}.cluster_file();
+    std::error_code error;
+    return std::filesystem::exists(file, error) ? file.string() : "";
+}
+
+// For exit code 1: the other instance may have taken over.
+int report_other_instances(const InstanceOptions& options) {
+    const std::string cluster_file = cluster_file_of(options);
+    if (!cluster_file.empty())
+        print_error_text(describe(find_signing_instances(cluster_file, options.person)));
+    return kExitFailed;
+}
+
 }  // namespace
 
 int run_status(const Words& words) {
@@ -132,14 +154,18 @@ int run_status(const Words& words) {
         if (json && options.urls.size() > 1) problems.emplace_back("json: works with only one instance; give one URL");
     });
     std::vector<InstanceAddress> addresses;
-    if (const auto code = read_instance_words(set, kProgram, words, options, addresses)) return *code;
-    if (json) return print_status_json(addresses);
+    if (const auto code = read_instance_words(set, kProgram, words, options, addresses))
+        return *code == kExitFailed ? report_other_instances(options) : *code;
+    if (json) return print_status_json(addresses) == kExitDone ? kExitDone : report_other_instances(options);
     Watch view{addresses, verbose};
     if (watch) return view.for_ever();
     view.look_all(kLimit);
-    if (!view.any() && addresses.size() == 1) return fail(kProgram, view.seen().front().problem);
-    view.print(false);
-    return view.any() ? kExitDone : kExitFailed;
+    if (!view.any() && addresses.size() == 1) {
+        fail(kProgram, view.seen().front().problem);
+    } else {
+        view.print(false);
+    }
+    return view.any() ? kExitDone : report_other_instances(options);
 }
 
 }  // namespace holdfast::cli

@@ -12,6 +12,7 @@ CommandGroup protection_group() {
     return {"holdfast protection",
             "operate the running protectors of a cluster",
             {{"status", "show the state of each protector, and any problems", run_protection_status},
+             {"instances", "show which instances can still sign", run_protection_instances},
              {"wait", "wait until all protectors, or the named ones, are available", run_protection_wait},
              {"resume", "end the waiting period after a power cut or a wrong clock", run_protection_resume},
              {"complete", "state that no record is missing, to end a lockout during non-finality", run_protection_complete},

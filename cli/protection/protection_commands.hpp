@@ -16,6 +16,7 @@ int run_protection_halt(const Words& words);
 int run_protection_lift(const Words& words);
 int run_protection_check(const Words& words);
 int run_protection_halts(const Words& words);
+int run_protection_instances(const Words& words);
 int run_protection_wait(const Words& words);
 
 }  // namespace holdfast::cli

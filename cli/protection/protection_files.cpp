@@ -7,6 +7,7 @@
 #include "cli/protection/history.hpp"
 #include "cli/protection/protection_commands.hpp"
 #include "cli/protection/recorded_history.hpp"
+#include "cli/protection/signing_instances.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/json_writer.hpp"
@@ -85,7 +86,11 @@ int export_to(const ExportWish& wish, const std::string& file) {
                                   stopped_protector_advice(wish.connection));
     }
     const std::string text = protection::render_interchange(merged.all(), cluster.chain.genesis_validators_root) + "\n";
+    std::vector<PublicKey> exported;
+    for (const RecordUnion::Entry& entry : merged.all()) exported.push_back(entry.key);
+    const SigningInstances instances = find_signing_instances(wish.connection, exported);
     if (file == "-") {
+        warn_unless_halted(instances);
         if (code != kExitDone) print_error_text(table);
         print_json(text);
         if (output_failed()) return fail(kProgram, "cannot write to standard output");
@@ -93,15 +98,18 @@ int export_to(const ExportWish& wish, const std::string& file) {
     }
     if (const auto written = write_private_file(file, text); !written) return fail(kProgram, written.error().message);
     if (wish.connection.json) {
-        print_json(render_json(outcomes, count_of_validators(merged.all().size())));
+        const MoreJson more = [&](JsonWriter& json) {
+            json.count("validators", exported.size());
+            write_signing(json, instances);
+        };
+        print_json(render_json(outcomes, more));
+        warn_unless_halted(instances);
         return code;
     }
-    print_format(
-        "%s\n"
-        "Exported %s to %s. The file does not cover anything signed from now on: stop your\n"
-        "validator clients before the export, or halt the validators that you are moving.\n",
-        table.c_str(), count_text(merged.all().size(), "validator").c_str(), file.c_str());
-    if (code == kExitFailed) print_text("The file may lack the latest approvals: too few protectors responded.\n");
+    print_line(table + "\nExported " + count_text(exported.size(), "validator") + " to " + file +
+               ". The file does not cover anything signed from now on.");
+    if (code == kExitFailed) print_line("The file may lack the latest approvals: too few protectors responded.");
+    print_text(describe(instances));
     return code;
 }
 

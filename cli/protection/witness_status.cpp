@@ -6,6 +6,7 @@
 
 #include "cli/pair/instance_options.hpp"
 #include "cli/protection/availability.hpp"
+#include "cli/protection/signing_instances.hpp"
 #include "healthcheck/page/machines.hpp"
 #include "healthcheck/restart_advice.hpp"
 #include "shared/base/output.hpp"
@@ -57,12 +58,7 @@ std::optional<int> run_witness_status(const Words& words) {
 
     const std::vector<ProtectorProbe> members = probe_protectors(connection);
     const HeardInstances heard = fetch_heard_instances(connection);
-    std::string on_duty;
-    for (const auto& reply : heard) {
-        for (const protection::Heard& one : reply.value) {
-            if (is_running(one) && one.beat.on_duty) on_duty = one.beat.instance;
-        }
-    }
+    const std::string on_duty = instance_on_duty(heard);
     const std::string cost = witness_restart_cost(connection, members, heard);
     print_text("This machine runs only a protector. For the validators, run holdfast status on an instance's machine.\n");
     print_format("On duty:   %s\n\n", on_duty.empty() ? "NOT CONFIRMED: no instance is known to be on duty" : on_duty.c_str());

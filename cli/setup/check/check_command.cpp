@@ -3,6 +3,7 @@
 #include "cli/ask.hpp"
 #include "cli/pair/local_instance.hpp"
 #include "cli/pair/status_text.hpp"
+#include "cli/protection/signing_instances.hpp"
 #include "cli/setup/check/check_deployment.hpp"
 #include "cli/setup/check/check_deposits.hpp"
 #include "cli/setup/check/check_files.hpp"
@@ -89,7 +90,7 @@ void check_machine(const Layout& layout, const std::vector<std::string>& parts, 
     }
 }
 
-// The first lines of `holdfast status`. Empty if no instance responds on this machine.
+// The first lines of `holdfast status`. Empty on a witness.
 std::string verdict_text(const Layout& layout, const std::vector<std::string>& parts) {
     std::vector<SeenInstance> instances;
     for (const std::string& part : parts) {
@@ -97,7 +98,8 @@ std::string verdict_text(const Layout& layout, const std::vector<std::string>& p
         if (Result<InstanceStatus> status = local_status(layout, part))
             instances.emplace_back().status = std::move(status).value();
     }
-    if (instances.empty()) return {};
+    if (parts.back() == "protector") return {};
+    if (instances.empty()) return describe(find_signing_instances(layout.cluster_file().string())) + "\n";
     Screen screen;
     show_verdict(screen, instances, wall_now());
     return screen.text(false) + "\n";

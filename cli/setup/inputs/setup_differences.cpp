@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <set>
 #include <variant>
 
+#include "cli/chains.hpp"
+#include "cli/keys/deposit_data.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/setup/alarms/alarm_options.hpp"
+#include "cli/setup/inputs/node_search.hpp"
 #include "cli/setup/inputs/node_threshold.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/shell_word.hpp"
@@ -93,6 +97,26 @@ bool has_protector_port(const Layout& layout, std::uint64_t port) {
     return member == nullptr || net::port_of(member->url) == port;
 }
 
+std::optional<Root> installed_chain(const Layout& layout) {
+    const Result<protection::Cluster> cluster = read_cluster_file(layout.cluster_file());
+    return cluster ? std::optional{cluster.value().chain.genesis_validators_root} : std::nullopt;
+}
+
+// Without --beacon-nodes, the configured nodes may have been switched. One foreign node among several is only a faulty node.
+std::string find_network_change(const SetupFlags& flags, const OptionValues& options, const Root& installed) {
+    if (const auto named = find_chain(flags.chain); named && named->genesis_validators_root != installed)
+        return describe_other_chain("chain: this setup", named->genesis_validators_root, installed);
+    const std::vector<std::string> urls =
+        flags.beacon_nodes.empty() ? option_list(options, "beacon-nodes") : flags.beacon_nodes;
+    std::string change;
+    for (const ProbedNode& node : probe_nodes(urls, std::chrono::seconds{2})) {
+        if (!node.responds()) continue;
+        if (node.chain->genesis_validators_root == installed) return {};
+        change = describe_other_chain("beacon-nodes: " + net::redact(node.url), node.chain->genesis_validators_root, installed);
+    }
+    return change;
+}
+
 }  // namespace
 
 Problems find_node_differences(const std::vector<std::string>& nodes, std::uint64_t threshold, const OptionValues& options) {
@@ -110,6 +134,10 @@ Problems find_node_differences(const std::vector<std::string>& nodes, std::uint6
 Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, const Layout& layout) {
     const std::string file = layout.file_of("primary").string();
     HOLDFAST_TRY(const OptionValues options, read_instance_options(file));
+    const std::optional<Root> chain = installed_chain(layout);
+    // The advice for all other differences would keep the old network.
+    if (std::string change = chain ? find_network_change(flags, options, *chain) : ""; !change.empty())
+        return Problems{std::move(change)};
     Problems differences;
     const auto differs = [&](const std::string& given, const std::string& option) {
         differences.push_back(given + ": not applied; set `" + option + "` in " + file + " and restart the primary");
@@ -143,6 +171,8 @@ Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, c
     const std::vector<PublicKey> changed = keys_with_other_settings(source.value(), options);
     if (!changed.empty()) differences.push_back(settings_not_applied(changed, installed) + ", and restart the primary");
     const std::vector<PublicKey> missing = keys_not_installed(source.value(), installed);
+    const std::string foreign = chain ? foreign_deposit_warning(flags.keys.keystores, source.value(), missing, {*chain}) : "";
+    if (!foreign.empty()) return Problems{"keystores: " + foreign + ". " + kNetworkChangeAdvice};
     if (!missing.empty()) {
         differences.push_back("keystores: not applied; " + std::to_string(missing.size()) +
                               " keys are not installed, including " + to_short_hex(missing.front()) +
@@ -152,6 +182,9 @@ Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, c
 }
 
 Problems find_conflicts_with_earlier_run(const SetupInputs& inputs, const Layout& layout) {
+    const Root& wanted_chain = inputs.chain.genesis_validators_root;
+    if (const std::optional<Root> chain = installed_chain(layout); chain && *chain != wanted_chain)
+        return {describe_other_chain("this setup", wanted_chain, *chain)};
     const auto installed = signing::read_key_folder({layout.keystores(), {}, {}, {}, true});
     if (!installed) return {};
     const std::vector<PublicKey> all = inputs.all_keys();

@@ -48,11 +48,6 @@ std::string describe_node(const ProbedNode& node) {
     return text + (node.sync.is_syncing ? ", still syncing" : ", synced");
 }
 
-std::string describe_chain(const protection::ChainIdentity& chain) {
-    const std::string name = chain_name_of(chain.genesis_validators_root);
-    return name.empty() ? "genesis " + to_short_hex(chain.genesis_validators_root) : name;
-}
-
 // Continues the line that counts the keys.
 std::string describe_deposits(const std::vector<std::string>& urls, const std::set<PublicKey>& keys) {
     const std::optional<std::set<PublicKey>> queued = query_deposits(urls, keys, kLookupLimit);
@@ -264,11 +259,12 @@ Result<void> InputCollector::accept_nodes(const std::vector<ProbedNode>& nodes) 
         if (first == nullptr) first = &node;
         if (node.chain->genesis_validators_root == first->chain->genesis_validators_root) continue;
         return invalid_input("the beacon nodes are on different chains: " + net::redact(first->url) + " on " +
-                             describe_chain(*first->chain) + " and " + net::redact(node.url) + " on " +
-                             describe_chain(*node.chain) + "; give only nodes of one chain with --beacon-nodes");
+                             describe_chain(first->chain->genesis_validators_root) + " and " + net::redact(node.url) + " on " +
+                             describe_chain(node.chain->genesis_validators_root) +
+                             "; give only nodes of one chain with --beacon-nodes");
     }
     if (first == nullptr) return invalid_input("none of the beacon nodes responds");
-    print_line("Chain: " + describe_chain(*first->chain));
+    print_line("Chain: " + describe_chain(first->chain->genesis_validators_root));
     inputs_.chain = *first->chain;
     queried_node_ = first->url;
     genesis_fork_version_ = first->genesis_fork_version;

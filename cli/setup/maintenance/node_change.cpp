@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "cli/chains.hpp"
 #include "cli/pair/instance_client.hpp"
 #include "cli/setup/inputs/node_search.hpp"
 #include "cli/setup/inputs/node_threshold.hpp"
@@ -17,6 +18,18 @@ namespace holdfast::cli {
 
 namespace {
 
+Result<void> check_same_chain(const LocalInstance& local, const std::vector<ProbedNode>& nodes) {
+    const Result<protection::Cluster> cluster = read_cluster_file(option_text(local.options, "cluster"));
+    if (!cluster) return success();
+    const Root& installed = cluster.value().chain.genesis_validators_root;
+    for (const ProbedNode& node : nodes) {
+        if (!node.chain || node.chain->genesis_validators_root == installed) continue;
+        return failure(ErrorCode::kRefused,
+                       describe_other_chain(net::redact(node.url), node.chain->genesis_validators_root, installed));
+    }
+    return success();
+}
+
 // Checks the new configuration as the instance will read it, and then the nodes themselves.
 Result<void> check_new_nodes(const std::filesystem::path& file, const LocalInstance& local, const instance::NodeList& wanted,
                              bool force) {
@@ -27,12 +40,10 @@ Result<void> check_new_nodes(const std::filesystem::path& file, const LocalInsta
         {"--config", file.string(), "--beacon-nodes", list, "--attestation-threshold", std::to_string(wanted.needed())});
     if (const auto* problems = std::get_if<Problems>(&outcome)) return failure(ErrorCode::kRefused, problems->front());
     const std::vector<std::string> before = option_list(local.options, "beacon-nodes");
-    for (const ProbedNode& node : probe_nodes(wanted.urls, std::chrono::seconds{5})) {
+    const std::vector<ProbedNode> nodes = probe_nodes(wanted.urls, std::chrono::seconds{5});
+    HOLDFAST_TRY(check_same_chain(local, nodes));
+    for (const ProbedNode& node : nodes) {
         const std::string name = net::redact(node.url);
-        if (node.chain && settings.cluster &&
-            node.chain->genesis_validators_root != settings.cluster->chain.genesis_validators_root) {
-            return failure(ErrorCode::kRefused, name + " is on another chain");
-        }
         if (!force && !node.responds() && std::ranges::find(before, node.url) == before.end())
             return failure(ErrorCode::kRefused, name + " does not respond (" + node.problem + "); --force adds it anyway");
     }
@@ -78,7 +89,15 @@ Result<bool> change_local_nodes(const Layout& layout, Services& services, const 
                                                 status.error().message + ". If it is stuck, stop it and repeat this command");
     }
     const bool running = status && (status.value().health.on_duty || status.value().health.performance);
-    if (running) return change_nodes_at(local.address, local.part, change);
+    if (running) {
+        Result<bool> changed = change_nodes_at(local.address, local.part, change);
+        if (changed || changed.error().message.find("is on another chain") == std::string::npos) return changed;
+        // The instance says the same of a node that only knows another fork, and recommends --force.
+        std::vector<std::string> urls = change.nodes;
+        urls.insert(urls.end(), change.add.begin(), change.add.end());
+        HOLDFAST_TRY(check_same_chain(local, probe_nodes(urls, std::chrono::seconds{5})));
+        return changed;
+    }
     const instance::NodeList before{option_list(local.options, "beacon-nodes"), threshold_in(local.options)};
     HOLDFAST_TRY(const instance::NodeList wanted, changed_list(before, change));
     if (wanted == before) return false;

@@ -34,8 +34,8 @@ class Keys(SmallPair):
         self.restart("secondary")
         clock.sleep(3)
         primary.stop("primary")
-        self.assertIn("`secondary` took duty last", self.keys("primary", "backup", "--all", "--to", self.run_.path("backup"), "--keystores",
-                                                              primary.settings("keystores")))
+        self.assertIn("`secondary` is ON DUTY", self.keys("primary", "backup", "--all", "--to", self.run_.path("backup"), "--keystores",
+                                                          primary.settings("keystores")))
         self.assertIn("start the instance and repeat", self.keys("primary", "delete", "--all", "--to", leaving, code=3))
         self.assertEqual(self.attested(self.next_epoch()), set())
         self.assertTrue(all(can_decrypt(key, index, f"{leaving}-disabled" if index in (1, 2, 3) else leaving) for index, key in enumerate(keys)))
