@@ -5,7 +5,7 @@
 # An upgrade restarts the running services one at a time. Configuration, keys and databases are never changed.
 #
 #   --no-restart   leave running services on the old version until you restart them
-#   --uninstall    stop and disable the services, and remove the installed files
+#   --uninstall    stop and disable the services, say which instances can still sign, and remove the files
 set -eu
 umask 022
 prefix=/usr/local
@@ -24,7 +24,9 @@ remove_files() {
 
 uninstall() {
     [ -f "$manifest" ] || fail "Holdfast is not installed in $prefix"
-    # The units' ordering stops the validator clients first, so they can hand over while the protectors still run.
+    # This tarball's script, because an earlier release has installed none.
+    "$(dirname "$0")/lib/holdfast/stop-units" holdfast-primary.service holdfast-secondary.service holdfast-signer.service \
+        --report || echo "It is UNKNOWN which instances are signing: run holdfast status on the other machines."
     if has_systemd; then systemctl stop 'holdfast-*.service'; fi
     rm -f /etc/systemd/system/multi-user.target.wants/holdfast-*.service
     files=$(cat "$manifest")

@@ -30,7 +30,8 @@ def make_tarball(archive: pathlib.Path, stripped: pathlib.Path, libraries: Itera
     for unit in (tree / "lib/systemd/system").iterdir():
         unit.write_text(unit_for_tarball(unit.read_text()))
     (tree / "share/zsh/vendor-completions").rename(tree / "share/zsh/site-functions")
-    shutil.copy(source / "packaging/debian/restart-units", private)
+    for script in ("restart-units", "stop-units"):
+        shutil.copy(source / "packaging/debian" / script, private)
     shutil.copy(source / "LICENSE", tree)
     for file in (source / "packaging/tarball").iterdir():
         shutil.copy(file, tree)
