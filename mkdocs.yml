@@ -28,6 +28,7 @@ nav:
       - operate/monitoring.md
       - operate/wireguard.md
       - operate/recovery.md
+      - operate/leave.md
       - operate/alerts.md
   - Integrate:
       - integrate/other-clients.md

@@ -305,6 +305,7 @@ PROOFS = [
     Proof("rollback", jobs, namespaces=True),
     Proof("outages", outages, namespaces=True),
     Proof("home", home, namespaces=True),
+    Proof("leave", sentence("{procedures} procedures ran as written, and {slashable} pairs of messages were slashable."), namespaces=True),
     Proof("units", sentence("{missed} of {due} attestations were missed."), namespaces=True),
     Proof("release", release, namespaces=True),
     Proof("containers", sentence("The chain included {single[included]} attestations of the single service, and {pair[included]} of the pair's "
