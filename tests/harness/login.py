@@ -41,7 +41,7 @@ class Login:
                 return int(prompt[1])
             time.sleep(0.3)  # also lets a program turn the echo off after it has asked for a password
             for question, response in self._responses.items():
-                if re.search(question + r"[^\n]*[:?] \Z", shown[start:]):
+                if re.search(question + r"[^\n]*(?:[:?]|\[Y/n\]) \Z", shown[start:]):
                     self.terminal.press(response + "\n")
                     self.typed.append(response)
                     start = copied

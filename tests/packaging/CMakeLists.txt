@@ -1,4 +1,4 @@
-foreach(name alerts completion fault_alerts install release units version)
+foreach(name alerts completion fault_alerts install release removal units version)
     holdfast_python_test(packaging_${name} MODULE ${name}_test LABELS process packaging)
 endforeach()
 holdfast_python_test(packaging_clean_machine MODULE clean_machine_test LABELS unit packaging)
