@@ -1,4 +1,5 @@
 // holdfast status
+#include <unistd.h>
 
 #include <filesystem>
 #include <list>
@@ -118,6 +119,8 @@ std::string cluster_file_of(const InstanceOptions& options) {
     std::filesystem::path file = standard ? standard.value() : "";
     if (!options.socket.empty())
         file = Layout{std::filesystem::path{options.socket}.parent_path().parent_path().parent_path()}.cluster_file();
+    // The error already asks for sudo.
+    if (file == Layout{}.cluster_file() && ::geteuid() != 0) return {};
     std::error_code error;
     return std::filesystem::exists(file, error) ? file.string() : "";
 }
