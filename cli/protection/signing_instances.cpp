@@ -9,6 +9,7 @@
 #include "cli/protection/halts.hpp"
 #include "cli/protection/recorded_history.hpp"
 #include "cli/setup/machine/config_files.hpp"
+#include "healthcheck/sight.hpp"
 
 namespace holdfast::cli {
 
@@ -50,6 +51,8 @@ void add_heartbeats(const Connection& connection, const std::vector<ProtectorPro
             (is_running(one) ? found.standby : found.silent).insert(one.beat.instance);
     }
     for (const std::string& name : found.standby) found.silent.erase(name);
+    // The protectors remember it after a growth. During one, the primary stands for that machine.
+    found.silent.erase(healthcheck::kTemporaryStandby);
     found.on_duty = instance_on_duty(heard);
     found.standby.erase(found.on_duty);
     if (connection.cluster.mode == protection::Mode::kShared) {

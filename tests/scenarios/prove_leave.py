@@ -145,6 +145,7 @@ class Leaving(Proof):
         on_duty = "`secondary` is ON DUTY"
         said = self._type(self._primary, ["sudo apt remove holdfast"])
         self._expect(on_duty in said, "the removal of the metapackage does not name the secondary")
+        self._expect(set(re.findall(r"The instance `(.*?)`", said)) == {"primary", "secondary"}, "the removal names other instances")
         self._expect_no_programs(self._primary)
         self._reboot(self._primary)
         self._expect_no_programs(self._primary)

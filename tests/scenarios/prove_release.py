@@ -179,7 +179,8 @@ class Proof:
             after_upgrade = self._wait_for_attestations(chain, chain.process)
             data = ["find", "/etc/holdfast", "/var/lib/holdfast", "-type", "f", "-not", "-name", "*.sqlite-*"]
             kept = set(machine.must(*data).splitlines())
-            machine.must("/srv/holdfast/install.sh", "--uninstall", timeout=TIMEOUT)
+            said = machine.must("/srv/holdfast/install.sh", "--uninstall", timeout=TIMEOUT)
+            require("`primary` is stopped" in said, f"--uninstall does not say which instance can sign: {said}")
             require(machine.call("pgrep", "holdfast")[0] == 1, "a program still runs after --uninstall")
             require(machine.must("find", "/usr/local", "-type", "f") == before, "--uninstall left files in /usr/local")
             lost = kept - set(machine.must(*data).splitlines())
