@@ -128,8 +128,7 @@ std::string cluster_file_of(const InstanceOptions& options) {
 // For exit code 1: the other instance may have taken over.
 int report_other_instances(const InstanceOptions& options) {
     const std::string cluster_file = cluster_file_of(options);
-    if (!cluster_file.empty())
-        print_error_text(describe(find_signing_instances(cluster_file, options.person)));
+    if (!cluster_file.empty()) print_error_text(describe(find_signing_instances(cluster_file, options.person)));
     return kExitFailed;
 }
 

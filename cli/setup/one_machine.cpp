@@ -156,7 +156,7 @@ Result<void> OneMachine::fill_protector(const std::string& history) const {
         return failure(filled.error().code, layout_.database().string() + " is for another network. " + kNetworkChangeAdvice);
     HOLDFAST_TRY(filled);
     print_format("%s the slashing-protection database%s\n", existed ? "Kept" : "Created",
-                history.empty() ? "" : ", and imported the slashing-protection file");
+                 history.empty() ? "" : ", and imported the slashing-protection file");
     return success();
 }
 
