@@ -4,6 +4,7 @@
 #include <spawn.h>
 #include <unistd.h>
 
+#include <csignal>
 #include <system_error>
 
 namespace holdfast::cli {
@@ -27,7 +28,13 @@ Result<pid_t> spawn_program(Argv argv, SpawnOptions options) {
     }
     posix_spawnattr_t attributes{};
     ::posix_spawnattr_init(&attributes);
-    if (options.own_session) ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID);
+    if (options.own_session) {
+        sigset_t defaults{};
+        ::sigemptyset(&defaults);
+        ::sigaddset(&defaults, SIGHUP);
+        ::posix_spawnattr_setsigdefault(&attributes, &defaults);
+        ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGDEF);
+    }
     pid_t process = 0;
     const int error = ::posix_spawnp(&process, arguments.front(), &files, &attributes, arguments.data(), environ);
     ::posix_spawn_file_actions_destroy(&files);

@@ -16,8 +16,8 @@ using Argv = std::vector<std::string>;
 [[nodiscard]] std::vector<char*> c_strings(std::vector<std::string>& strings);
 
 struct SpawnOptions {
-    int output{-1};  // receives standard output and error, and the input is empty; -1: all three are inherited
-    bool own_session{false};
+    int output{-1};           // receives standard output and error, and the input is empty; -1: all three are inherited
+    bool own_session{false};  // it gets no signal from this terminal or process group, and does not inherit an ignored SIGHUP
 };
 [[nodiscard]] Result<pid_t> spawn_program(Argv argv, SpawnOptions options = {});
 

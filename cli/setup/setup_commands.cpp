@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "cli/run_directory.hpp"
+#include "cli/setup/machine/interrupts.hpp"
 
 namespace holdfast::cli {
 
@@ -79,6 +80,7 @@ void SetupTarget::declare_for_change(OptionSet& set) {
 }
 
 int run_setup(const Words& words) {
+    survive_lost_terminal();
     const std::string first = words.empty() ? "" : words.front();
     const Words rest{words.begin() + (words.empty() ? 0 : 1), words.end()};
     if (first == "pair") return run_setup_pair(rest);

@@ -4,6 +4,7 @@ import fcntl
 import os
 import pty
 import re
+import signal
 import struct
 import subprocess
 import termios
@@ -38,6 +39,12 @@ class Terminal:
 
     def press(self, keys: str) -> None:
         os.write(self._ours, keys.encode())
+
+    def hang_up(self) -> None:
+        """As when the user's connection is lost. The terminal closes at the program's next output, which ends the pending read."""
+        with open(os.devnull, "rb") as nothing:
+            os.dup2(nothing.fileno(), self._ours)
+        os.killpg(self.process.pid, signal.SIGHUP)
 
     def wait(self, timeout: float = 10) -> int:
         """Returns the exit code once all output is read. Kills the program after the timeout."""

@@ -22,6 +22,7 @@
 #include "cli/setup/links/mapped_address.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/machine/derived_options.hpp"
+#include "cli/setup/machine/interrupts.hpp"
 #include "cli/setup/machine/local_address.hpp"
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/maintenance/machine_address.hpp"
@@ -272,6 +273,7 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
                               toml_text(usable_listen_address(listen_text(plan.hosts.primary, plan.control_port)))));
     HOLDFAST_TRY(write_cluster_file(middle_file(), clusters.middle));
     HOLDFAST_TRY(write_cluster_file(last_file(), clusters.last));
+    const DeferredInterrupt deferred;
     if (has_changed_cluster()) {
         // In a cluster of several, it writes its list of certificates itself.
         HOLDFAST_TRY(services_.stop("protector"));

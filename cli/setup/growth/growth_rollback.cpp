@@ -10,10 +10,10 @@
 #include "cli/setup/links/link_reports.hpp"
 #include "cli/setup/links/mapped_address.hpp"
 #include "cli/setup/machine/config_files.hpp"
+#include "cli/setup/machine/interrupts.hpp"
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
-#include "cli/setup/remote/piped_process.hpp"
 #include "cli/setup/setup_bundle.hpp"
 #include "shared/base/file.hpp"
 #include "shared/net/url.hpp"
@@ -152,6 +152,7 @@ Result<std::string> export_own_records(const Layout& layout) {
 }
 
 Result<void> complete_rollback(const Layout& layout, Services& services) {
+    const DeferredInterrupt deferred;
     std::error_code error;
     print_line(
         "Returning to one machine. If the chain is finalizing, duties resume after a doppelganger check of two to three "
@@ -214,6 +215,7 @@ Result<void> roll_back_growth(const Layout& layout, Services& services, const Pr
         // A machine may have returned while the prompt was open.
         HOLDFAST_TRY(find_unknown_protectors(layout, last));
     }
+    const DeferredInterrupt deferred;
     HOLDFAST_TRY(DeferredInterrupt::check());
     HOLDFAST_TRY(const std::string records, export_own_records(layout));
     HOLDFAST_TRY(services.stop("protector"));

@@ -2,6 +2,7 @@
 
 #include "cli/ask.hpp"
 #include "cli/setup/machine/config_files.hpp"
+#include "cli/setup/machine/interrupts.hpp"
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 
@@ -29,6 +30,8 @@ Result<void> change_protector_cluster(const Layout& layout, Services& services, 
                                       const fs::path& cluster_file) {
     const fs::path file = layout.file_of("protector");
     HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout, cluster_file, member));
+    // Until the change is done or undone, the protector would not survive a reboot.
+    const DeferredInterrupt deferred;
     const std::string before = value_in(file, "cluster");
     HOLDFAST_TRY(set_value_in(file, "cluster", toml_text(cluster_file.string())));
     const Result<void> restarted = services.restart("protector", "--change-cluster");

@@ -3,12 +3,40 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
+#include <fstream>
+#include <sstream>
 #include <system_error>
 
 namespace holdfast::cli {
+
+namespace {
+
+// A command that has lost its terminal cannot be stopped with Ctrl-C.
+std::string how_to_stop_holder(const Layout& layout) {
+    struct stat folder {};
+    if (::stat(layout.settings().c_str(), &folder) != 0) return "stop it";
+    std::ifstream locks{"/proc/locks"};
+    for (std::string line; std::getline(locks, line);) {
+        // "1: FLOCK ADVISORY WRITE PID MAJOR:MINOR:INODE 0 EOF"
+        std::array<std::string, 6> fields;
+        std::istringstream words{line};
+        for (std::string& field : fields) words >> field;
+        if (fields[1] != "FLOCK" || fields[3] != "WRITE" || !fields[5].ends_with(":" + std::to_string(folder.st_ino))) continue;
+        // Another file system may have the same inode number.
+        std::string name;
+        std::ifstream{"/proc/" + fields[4] + "/comm"} >> name;
+        if (name == "holdfast")
+            return std::string{"stop it with `"} + (layout.is_system() ? "sudo " : "") + "kill " + fields[4] + "`";
+    }
+    return "stop it";
+}
+
+}  // namespace
 
 Result<MachineLock> MachineLock::lock(const std::filesystem::path& path, const std::string& if_held) {
     // Child programs must not inherit the lock, because they outlive this process.
@@ -21,8 +49,10 @@ Result<MachineLock> MachineLock::lock(const std::filesystem::path& path, const s
 }
 
 Result<MachineLock> MachineLock::take(const Layout& layout) {
-    return lock(layout.settings(),
-                "another `holdfast setup` is running on this machine; wait for it to finish, or stop it, and run this again");
+    Result<MachineLock> taken = lock(layout.settings(), "another `holdfast setup` is running on this machine");
+    if (taken || taken.error().code != ErrorCode::kRefused) return taken;
+    return failure(ErrorCode::kRefused, taken.error().message + "; wait for it to finish, or " + how_to_stop_holder(layout) +
+                                            ", and run this again");
 }
 
 bool MachineLock::is_held(const Layout& layout) {

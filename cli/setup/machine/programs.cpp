@@ -49,10 +49,10 @@ Argv as_user(const char* user, Argv argv) {
     return argv;
 }
 
-Result<ProgramResult> run_program(const Argv& argv) {
+Result<ProgramResult> run_program(const Argv& argv, bool own_session) {
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) return failure(ErrorCode::kIo, "cannot create a pipe");
-    Result<pid_t> process = spawn_program(argv, {.output = ends[1]});
+    Result<pid_t> process = spawn_program(argv, {.output = ends[1], .own_session = own_session});
     ::close(ends[1]);
     ProgramResult finished;
     if (process) finished.output = read_all(ends[0]);

@@ -21,8 +21,8 @@ struct ProgramResult {
     int code{-1};        // the exit code; -1: killed by a signal
     std::string output;  // standard output and standard error
 };
-// Runs the program to completion.
-[[nodiscard]] Result<ProgramResult> run_program(const Argv& argv);
+// Runs the program to completion. With `own_session`, Ctrl-C does not reach it.
+[[nodiscard]] Result<ProgramResult> run_program(const Argv& argv, bool own_session = false);
 
 // Starts the program in its own session, so that it outlives this process. Its output is appended to `log`.
 [[nodiscard]] Result<pid_t> start_program(const Argv& argv, const std::filesystem::path& log);

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "cli/ask.hpp"
+#include "cli/setup/machine/interrupts.hpp"
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/machine/machine_lock.hpp"
 #include "cli/shell_word.hpp"
@@ -41,7 +42,7 @@ Result<void> systemctl(Argv words) {
     words.insert(words.begin(), "systemctl");
     std::string typed;
     for (const std::string& word : words) typed += (typed.empty() ? "" : " ") + word;
-    HOLDFAST_TRY(const ProgramResult finished, run_program(words));
+    HOLDFAST_TRY(const ProgramResult finished, run_program(words, true));
     if (finished.code == 0) return success();
     std::string last_message = finished.output.substr(0, finished.output.find('\n'));
     return failure(ErrorCode::kIo, typed + ": " + (last_message.empty() ? "failed" : std::move(last_message)));
@@ -168,6 +169,7 @@ Result<void> Services::stop(const std::string& part) {
 }
 
 Result<void> Services::restart(const std::string& part, const std::string& once) {
+    const DeferredInterrupt deferred;
     if (supervised(part)) return restart_supervised(part, once);
     if (starting_ != StartMethod::kSystemd) {
         HOLDFAST_TRY(stop(part));

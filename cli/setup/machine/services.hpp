@@ -22,7 +22,7 @@ public:
     // Starts "protector", "primary" or "secondary" now and, with systemd, at each boot. Does nothing if it is already running.
     Result<void> start(const std::string& part);
     Result<void> stop(const std::string& part);
-    // `once`: an option for this start only, such as "--change-cluster".
+    // `once`: an option for this start only, such as "--change-cluster". An interrupt waits until the part has started.
     Result<void> restart(const std::string& part, const std::string& once = {});
     [[nodiscard]] bool runs(const std::string& part) const;
     // Whether its systemd unit is running, but not enabled.

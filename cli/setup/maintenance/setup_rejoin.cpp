@@ -4,6 +4,7 @@
 
 #include "cli/ask.hpp"
 #include "cli/setup/machine/config_files.hpp"
+#include "cli/setup/machine/interrupts.hpp"
 #include "cli/setup/machine/machine_lock.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/setup_commands.hpp"
@@ -81,6 +82,7 @@ Result<bool> rejoin(const Layout& layout, Services& services, bool force, Durati
                                                : "these are not available: " + view.describe_unavailable(others)) +
                                ". See docs/operate/recovery.md");
         }
+        const DeferredInterrupt deferred;
         HOLDFAST_TRY(services.stop("protector"));
         HOLDFAST_TRY(set_database_aside(option_text(options, "data-dir")));
         HOLDFAST_TRY(services.restart("protector", "--rejoin"));

@@ -18,14 +18,8 @@ namespace holdfast::cli {
 
 namespace {
 
-constexpr std::array kInterruptSignals{SIGINT, SIGTERM, SIGHUP};
 constexpr std::size_t kPipedLineBytesMax = 1U << 16U;
 constexpr int kExitNotExecuted = 127;
-
-// NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): a signal handler has no other state
-volatile std::sig_atomic_t interrupt_recorded = 0;
-
-void record_interrupt(int /*signal*/) { interrupt_recorded = 1; }
 
 Error process_start_error() {
     return failure(ErrorCode::kIo, "cannot start a process: " + std::generic_category().message(errno));
@@ -44,6 +38,7 @@ Result<std::unique_ptr<PipedProcess>> PipedProcess::start(const std::function<in
     std::fflush(nullptr);
     if (connected) child->process_ = ::fork();
     if (child->process_ == 0) {
+        DeferredInterrupt::forget_inherited();
         static_cast<void>(std::signal(SIGTERM, SIG_DFL));
         ::prctl(PR_SET_PDEATHSIG, SIGTERM);
         ::dup2(input[1], STDIN_FILENO);
@@ -112,23 +107,6 @@ bool PipedProcess::take_prompt(std::string_view prompt) {
     if (unfinished_line_.find(prompt) == std::string::npos) return false;
     unfinished_line_.clear();
     return true;
-}
-
-DeferredInterrupt::DeferredInterrupt() {
-    for (const int number : kInterruptSignals) {
-        previous_.push_back(std::signal(number, record_interrupt));
-        // As under nohup.
-        if (previous_.back() == SIG_IGN) static_cast<void>(std::signal(number, SIG_IGN));
-    }
-}
-
-DeferredInterrupt::~DeferredInterrupt() {
-    for (std::size_t i = 0; i < previous_.size(); ++i) static_cast<void>(std::signal(kInterruptSignals.at(i), previous_[i]));
-}
-
-Result<void> DeferredInterrupt::check() {
-    if (interrupt_recorded == 0) return success();
-    return failure(ErrorCode::kCancelled, "interrupted");
 }
 
 }  // namespace holdfast::cli

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/setup/machine/interrupts.hpp"
 #include "cli/spawn.hpp"
 #include "shared/base/result.hpp"
 
@@ -46,21 +47,6 @@ private:
     std::optional<int> exit_code_;
 
     static Result<std::unique_ptr<PipedProcess>> start(const std::function<int()>& body);
-};
-
-// While one exists, SIGINT, SIGTERM and SIGHUP are only recorded, so that secrets can be deleted before the program ends.
-class DeferredInterrupt {
-public:
-    DeferredInterrupt();
-    DeferredInterrupt(const DeferredInterrupt&) = delete;
-    DeferredInterrupt& operator=(const DeferredInterrupt&) = delete;
-    ~DeferredInterrupt();
-
-    // Fails with kCancelled once a signal has been recorded.
-    [[nodiscard]] static Result<void> check();
-
-private:
-    std::vector<void (*)(int)> previous_;
 };
 
 }  // namespace holdfast::cli

@@ -127,6 +127,32 @@ class Ssh(SetupTest):
             write_script(self.hosts / SECONDARY / "holdfast", script)
             self.assertRegex(self.refusal(*self.grow, *self.options), "(?s)is too old.*not installed; install the package holdfast-protector")
 
+    def test_an_interrupt_during_a_restart_leaves_the_protector_running(self) -> None:
+        self.first.holdfast("setup")
+        before = self.first.pids()["protector"]
+        os.kill(before, signal.SIGSTOP)  # so that its stop takes as long as this test needs
+        user = Typist(self.first.argv("setup", *self.grow))
+        self.addCleanup(user.process.kill)
+        try:
+            wait_until(lambda: "ShdPnd:\t0000000000004000" in pathlib.Path(f"/proc/{before}/status").read_text(), TIMEOUT, "SIGTERM")
+            user.press("\x03")
+            self.wait_for(user, "^C")
+        finally:
+            os.kill(before, signal.SIGCONT)
+        self.assertEqual(user.wait(TIMEOUT), -signal.SIGINT, user.shown)
+        wait_until(lambda: self.first.pids().get("protector", before) != before, 10, "a new protector")
+
+    def test_a_growth_finishes_without_its_terminal(self) -> None:
+        self.first.holdfast("setup")
+        user = self.type_command(*self.grow, *self.options)
+        self.wait_for(user, "[primary] Step 1 of 2")
+        user.hang_up()
+        self.assertRegex(self.first.holdfast("setup", "grow", code=1), f"stop it with `kill {user.process.pid}`")
+        self.assertEqual(user.wait(2 * TIMEOUT), 0, self.first.logs())
+        self.assertIn("3 of 3 protectors are available", self.secondary.check(code=None))
+        self.assertEqual(set(self.secondary.pids()), {"protector", "secondary"})
+        self.assertEqual(self.archives(), [])
+
     def test_interrupted_growth_and_replacement(self) -> None:
         self.first.holdfast("setup")
         user = self.type_command(*self.grow, *self.options)
