@@ -194,9 +194,10 @@ void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks) const {
             "this instance lacks the keys and settings of the other one, and may pay an old fee recipient. Run `holdfast keys "
             "pair` here, and the command that it prints on the other machine";
     }
-    if (problem.empty() && !in_use()) return;
+    // Also before the first change, which would not reach the other instance.
     if (problem.empty()) problem = key_sync_.refusal();
     if (problem.empty() && refused_by_primary_) problem = sync_problem_.why();
+    if (problem.empty() && !in_use()) return;
     if (problem.empty() && in_pair() && manager_.unconfirmed_for() > kKeySyncPatience) {
         problem =
             "the other instance has not confirmed the keys and settings of this one, and may use older ones after a takeover. "
