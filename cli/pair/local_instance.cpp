@@ -6,15 +6,35 @@
 #include "cli/pair/instance_client.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/shell_word.hpp"
+#include "cli/unfinished_setup.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/program.hpp"
+#include "shared/protection/cluster.hpp"
 
 namespace holdfast::cli {
 
-Result<LocalInstance> LocalInstance::find(const std::filesystem::path& settings) {
+namespace {
+
+// Before step 1, the machine signs alone, and the others later copy its records, keys and settings.
+bool is_changing_cluster(const Layout& layout) {
+    const Result<OptionValues> protector = read_options_file(layout.file_of("protector").string());
+    const auto loaded = protection::load_cluster(protector ? option_text(protector.value(), "cluster") : "");
+    const auto* cluster = std::get_if<protection::Cluster>(&loaded);
+    std::error_code error;
+    return cluster == nullptr || cluster->members.size() > 1 || std::filesystem::exists(rollback_export(layout), error);
+}
+
+}  // namespace
+
+Result<LocalInstance> LocalInstance::find(const std::filesystem::path& settings, bool changes_only_settings) {
     std::error_code error;
     if (std::filesystem::exists(settings / kLastClusterFile, error)) {
-        return failure(ErrorCode::kRefused, "`holdfast setup grow` is in progress; finish it first");
+        const Layout layout = layout_of_settings(settings);
+        if (changes_only_settings ? std::filesystem::exists(layout.file_of("secondary"), error) : is_changing_cluster(layout)) {
+            return failure(ErrorCode::kRefused,
+                           "`holdfast setup grow` is in progress; finish it first. If it was interrupted, resume it with " +
+                               resume_growth_command(layout));
+        }
     }
     for (const char* role : {"primary", "secondary"}) {
         const std::filesystem::path file = settings / (std::string{role} + ".toml");

@@ -18,8 +18,9 @@ struct LocalInstance {
     OptionValues options;
     InstanceAddress address;
 
-    // Reads primary.toml or secondary.toml in `settings`. kNotFound if there is neither; kRefused during `holdfast setup grow`.
-    [[nodiscard]] static Result<LocalInstance> find(const std::filesystem::path& settings);
+    // Reads primary.toml or secondary.toml in `settings`. kNotFound if there is neither. kRefused from step 1 of a growth on;
+    // for a command that `changes_only_settings`, only while that has a temporary standby, which would not get them.
+    [[nodiscard]] static Result<LocalInstance> find(const std::filesystem::path& settings, bool changes_only_settings = false);
     // Calls a route of instance/keymanager/local_api.hpp.
     [[nodiscard]] Result<Json::Value> call(const std::string& method, const std::string& path, std::string body = {}) const;
     // The keys that the running instance has, from any source, and that are neither disabled nor deleted.

@@ -7,6 +7,7 @@
 
 #include "cli/pair/instance_options.hpp"
 #include "cli/protection/availability.hpp"
+#include "cli/unfinished_setup.hpp"
 #include "healthcheck/page/machines.hpp"
 #include "healthcheck/restart_advice.hpp"
 #include "shared/base/program.hpp"
@@ -65,6 +66,9 @@ std::optional<int> run_witness_status(const Words& words) {
     }
     const std::string cost = witness_restart_cost(connection, members, heard);
     std::printf("This machine runs only a protector. For the validators, run holdfast status on an instance's machine.\n");
+    const Layout layout = layout_of_settings(std::filesystem::path{connection.cluster_file}.parent_path());
+    if (const std::string advice = how_to_finish_installation(layout); !advice.empty())
+        print_line("Action:    this machine's installation is unfinished. Unless it is still running, " + advice);
     std::printf("On duty:   %s\n\n", on_duty.empty() ? "NOT CONFIRMED: no instance is known to be on duty" : on_duty.c_str());
     std::printf("restart: %s%s\n", cost.empty() ? healthcheck::kRestartSafe : healthcheck::kRestartUnsafe,
                 cost.empty() ? "the other protectors are available to every running instance" : cost.c_str());

@@ -101,7 +101,9 @@ Result<void> ProtectorClusterView::wait_for_other_protector(Duration limit) cons
         if (std::ranges::any_of(members, is_there)) return success();
         pause_for(std::chrono::seconds{1});
     }
-    return failure(ErrorCode::kTimeout, "no other protector belongs to the new cluster yet; run this again");
+    return failure(ErrorCode::kTimeout,
+                   "no other protector belongs to the new cluster yet; resume `holdfast setup grow` on the first machine, and "
+                   "run this again");
 }
 
 Result<protection::StatusAnswer> ProtectorClusterView::own_status() const {

@@ -121,7 +121,7 @@ Result<fs::path> pack_bundle(const ClusterFolder& cluster, const fs::path& into,
     const fs::path folder = into / bundle.name();
     const fs::path archive = into / (bundle.name() + ".tar.gz");
     std::error_code error;
-    if (fs::exists(archive, error)) return archive;
+    if (!bundle.overwrites && fs::exists(archive, error)) return archive;
     fs::remove_all(folder, error);  // left by an interrupted run
     HOLDFAST_TRY(make_folder_at(folder, Access::kPrivate));
     HOLDFAST_TRY(fill_bundle(cluster, folder, bundle));

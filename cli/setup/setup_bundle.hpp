@@ -45,8 +45,9 @@ struct SetupBundle {
     std::string first_cluster{};  // content of the cluster file that its protector starts with; empty: the final one
     OptionValues options{};       // of the instance, beyond the plan's
     bool is_witness{false};
-    const keymanager::PairingKey* pairing_key{nullptr};  // of a replacement, which the surviving instance has approved
+    const keymanager::PairingKey* pairing_key{nullptr};  // which the other instance has approved
     std::string key_origin{};                            // the folder that `keys` came from; empty: unknown
+    bool overwrites{false};                              // otherwise an existing archive is kept
 
     [[nodiscard]] std::string name() const {
         if (is_witness) return kWitnessArchive;

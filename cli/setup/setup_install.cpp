@@ -32,6 +32,8 @@
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/setup_bundle.hpp"
 #include "cli/setup/setup_commands.hpp"
+#include "cli/shell_word.hpp"
+#include "cli/unfinished_setup.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
 #include "shared/duties/registry/settings_source.hpp"
@@ -58,6 +60,16 @@ struct InstallOptions {
     std::uint64_t status_port{0};
     Duration wait{std::chrono::hours{1}};
     bool rejoin{false};
+
+    // For a command that resumes this one. A URL that may hold a secret becomes a placeholder.
+    [[nodiscard]] std::string shown() const {
+        std::string words = rejoin ? " --rejoin" : "";
+        for (const std::string& url : beacon_nodes)
+            words.append(" --beacon-nodes ").append(net::redact(url) == url ? shell_word(url) : "URL");
+        if (threshold > 0) words += " --attestation-threshold " + std::to_string(threshold);
+        if (status_port > 0) words += " --status-port " + std::to_string(status_port);
+        return words;
+    }
 
     void declare(OptionSet& set) {
         target.declare(set);
@@ -118,25 +130,34 @@ public:
         was_installed_ = fs::exists(started_mark(), error) ||
                          (!plan_.instance.empty() && fs::exists(layout_.file_of(plan_.instance), error));
         HOLDFAST_TRY(take_corrected_keys());
+        if (plan_.rejoin && !unchanged_ && (!was_installed_ || fs::exists(installation_marker(layout_), error))) {
+            HOLDFAST_TRY(write_installation_marker(layout_, options_.archive, options_.shown()));
+        }
         HOLDFAST_TRY(install_files());
         HOLDFAST_TRY(take_corrected_addresses());
         HOLDFAST_TRY(write_protector_file(layout_, {plan_.protector}));
         HOLDFAST_TRY(listen_for_mapped_address());
         HOLDFAST_TRY(begin_protector());
         std::printf("Protector %s: %s\n", plan_.protector.c_str(), started("protector").c_str());
-        if (plan_.instance.empty()) return conclude();
+        if (plan_.instance.empty()) {
+            fs::remove(installation_marker(layout_), error);
+            return conclude();
+        }
         report_links();
-        if (!fs::exists(layout_.file_of(plan_.instance), error)) {
+        const bool is_configured = fs::exists(layout_.file_of(plan_.instance), error);
+        // The instance is configured last, so that it gets the keys and options of the latest archive.
+        if (is_for_growth() && !unchanged_ && !has_instance_data()) {
+            if (!is_configured) {
+                HOLDFAST_TRY(beacon_nodes());
+            }
+            HOLDFAST_TRY(wait_for_primary());
+        }
+        if (!is_configured) {
             HOLDFAST_TRY(prepare_instance());
         }
         warn_of(find_other_clients(layout_, plan_.instance));
-        const fs::path data = layout_.data_of(plan_.instance);
-        const bool has_run = fs::exists(data, error) && !fs::is_empty(data, error);
-        if (plan_.rejoin && !plan_.primary.empty() && !unchanged_ && !has_run) {
-            report_links();
-            HOLDFAST_TRY(wait_for_primary());
-        }
         HOLDFAST_TRY(services_.start(plan_.instance));
+        fs::remove(installation_marker(layout_), error);
         std::printf("The %s: %s\n", plan_.instance.c_str(), started(plan_.instance).c_str());
         if (services_.starting() != StartMethod::kPrint) {
             HOLDFAST_TRY(wait_for_instance());
@@ -164,6 +185,16 @@ private:
         };
         return fs::exists(layout_.database(), error) && !fs::exists(layout_.settings() / kFirstClusterFile, error) &&
                is_there("protector") && is_there(plan_.instance);
+    }
+    // Whether the archive is that of a growth's secondary.
+    [[nodiscard]] bool is_for_growth() const {
+        std::error_code error;
+        return fs::exists(bundle_ / "first.toml", error);
+    }
+    [[nodiscard]] bool has_instance_data() const {
+        std::error_code error;
+        const fs::path data = layout_.data_of(plan_.instance);
+        return fs::exists(data, error) && !fs::is_empty(data, error);
     }
     [[nodiscard]] fs::path started_mark() const { return layout_.settings() / "protector.initialized"; }
     std::string started(const std::string& part) const {
@@ -235,7 +266,7 @@ private:
             }
         } else if (replaces_this_machine()) {
             // After a rollback of the growth, the database must go too.
-            if (std::error_code error; !fs::exists(bundle_ / "first.toml", error)) {
+            if (!is_for_growth()) {
                 HOLDFAST_TRY(check_same_address());
             }
             return failure(ErrorCode::kRefused, options_.archive +
@@ -317,8 +348,7 @@ private:
         std::error_code error;
         const fs::path first = layout_.settings() / kFirstClusterFile;
         // During a growth, the secondary's data directory stays empty until the primary uses the final cluster.
-        const bool waits = fs::exists(bundle_ / "first.toml", error) && fs::exists(layout_.database(), error) &&
-                           fs::is_empty(layout_.data_of(plan_.instance), error);
+        const bool waits = is_for_growth() && fs::exists(layout_.database(), error) && !has_instance_data();
         if (!plan_.rejoin) return success();
         if (was_installed_ && !waits && !fs::exists(first, error)) return check_same_address();
         bool changed = false;
@@ -358,7 +388,7 @@ private:
             std::printf("Keeping the existing database. To replace a stale one, run `holdfast setup rejoin`\n");
         }
         const fs::path first = layout_.settings() / kFirstClusterFile;
-        if (fs::exists(bundle_ / "first.toml", error) && !fs::exists(layout_.database(), error)) {
+        if (is_for_growth() && !fs::exists(layout_.database(), error)) {
             // After the growth, the intermediate cluster no longer exists: a protector that lost its disk joins the final one.
             HOLDFAST_TRY(const ProtectorClusterView view,
                          ProtectorClusterView::open(layout_, layout_.cluster_file(), plan_.protector));
@@ -373,9 +403,23 @@ private:
         }
         HOLDFAST_TRY(rejoined_, create_database());
         HOLDFAST_TRY(write_new_file(started_mark(), "The protector of this machine has been initialized.\n", Access::kPublic));
-        HOLDFAST_TRY(services_.start("protector"));
         const bool is_there = value_in(layout_.file_of("protector"), "cluster") != first.string();
+        if (is_there && fs::exists(first, error) && services_.starting() != StartMethod::kPrint) {
+            HOLDFAST_TRY(complete_cluster_change(first));
+        }
+        HOLDFAST_TRY(services_.start("protector"));
         return is_there ? Result<void>{success()} : follow_others(first);
+    }
+    // After an interruption in follow_others(), the protector's file may name a cluster that its database has not taken.
+    Result<void> complete_cluster_change(const fs::path& first) {
+        HOLDFAST_TRY(const ProtectorClusterView view,
+                     ProtectorClusterView::open(layout_, layout_.cluster_file(), plan_.protector));
+        if (!view.own_status()) {
+            HOLDFAST_TRY(change_protector_cluster(layout_, services_, plan_.protector, layout_.cluster_file()));
+        }
+        std::error_code ignored;
+        fs::remove(first, ignored);
+        return success();
     }
     // The first machine's protector changes to the final cluster first.
     Result<void> follow_others(const fs::path& first) {
@@ -465,9 +509,13 @@ private:
         return write_instance_file(layout_, instance);
     }
     // Waits until the primary uses the final cluster. Before that, the protectors cannot tell its attestations from a
-    // doppelganger's.
+    // doppelganger's. It also waits for the temporary standby's handover, which could otherwise end at this instance.
     Result<void> wait_for_primary() {
-        HOLDFAST_TRY(const protection::Cluster cluster, read_cluster_file(layout_.cluster_file()));
+        HOLDFAST_TRY(const ProtectorClusterView view,
+                     ProtectorClusterView::open(layout_, layout_.cluster_file(), plan_.protector));
+        const auto names_standby = [](const ProtectorProbe& probe) {
+            return probe.answer && probe.answer->tenure.holder == kStandbyInstance;
+        };
         const auto file = [this](const std::string& name) { return (layout_.settings() / name).string(); };
         InstanceClient primary{
             {plan_.primary, plan_.primary, {}, {file("ca.pem"), file(plan_.instance + ".pem"), file(plan_.instance + ".key")}}};
@@ -476,10 +524,13 @@ private:
         const SteadyTime give_up = primary.clock().steady() + options_.wait;
         while (primary.clock().steady() < give_up) {
             const auto health = primary.health(std::chrono::seconds{2});
-            if (health && health.value().configuration.cluster == to_hex(cluster.id())) return success();
+            const bool has_switched = health && health.value().configuration.cluster == to_hex(view.cluster().id());
+            if (has_switched && (health.value().on_duty || std::ranges::none_of(view.query(), names_standby))) return success();
             primary.sleep(std::chrono::seconds{1});
         }
-        return failure(ErrorCode::kTimeout, "the primary at " + plan_.primary + " has not switched yet; run this again");
+        return failure(ErrorCode::kTimeout,
+                       "the primary at " + plan_.primary +
+                           " has not switched yet; resume `holdfast setup grow` there, and run this again");
     }
     Result<void> wait_for_instance() {
         const std::string socket = layout_.socket_of(plan_.instance).string();

@@ -30,7 +30,8 @@ struct Failure {
 };
 
 struct MachineFacts {
-    enum class Growth : std::uint8_t { kNone, kRunning, kInterrupted };
+    // kLacksSecondary: the primary's part is done, and the growth's secondary has never connected.
+    enum class Growth : std::uint8_t { kNone, kRunning, kInterrupted, kInterruptedOverSsh, kLacksSecondary };
 
     std::optional<StartFacts> start{};  // while the instance is starting
     CleanShutdowns shutdowns{};

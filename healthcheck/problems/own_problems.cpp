@@ -234,6 +234,14 @@ private:
             Problem& growth = add(Code::kGrowthUnfinished);
             growth.planned = facts_.growth == MachineFacts::Growth::kRunning;
             if (growth.planned) growth.action = "Leave `holdfast setup grow` running.";
+            if (facts_.growth == MachineFacts::Growth::kInterruptedOverSsh)
+                growth.action = "Resume it with `sudo holdfast setup grow --ssh` on the first machine.";
+            if (facts_.growth == MachineFacts::Growth::kLacksSecondary) {
+                growth.action =
+                    "Finish `holdfast setup install` on the secondary's machine; `sudo holdfast setup grow` on the first "
+                    "machine "
+                    "writes its archive again.";
+            }
         }
         std::string files;
         for (const std::string& file : facts_.readable_secrets) append_sentence(files, file);

@@ -13,6 +13,8 @@
 #include "shared/base/secret_files.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/protection/growth_file.hpp"
+#include "shared/signing/keymanager/key_files.hpp"
+#include "shared/signing/keymanager/pairing_key.hpp"
 
 namespace holdfast::instance {
 
@@ -23,14 +25,19 @@ using Growth = healthcheck::MachineFacts::Growth;
 constexpr Duration kFileWatchInterval = std::chrono::seconds{10};
 
 // `holdfast setup grow` keeps the file beside the cluster file until it has finished, and locks that folder while it runs.
-Growth find_growth(const std::filesystem::path& folder) {
+// `store` is the Keymanager store of a primary that expects a secondary; otherwise it is empty.
+Growth find_growth(const std::filesystem::path& folder, const std::filesystem::path& store) {
     std::error_code error;
-    if (!std::filesystem::exists(folder / protection::kLastClusterFile, error)) return Growth::kNone;
+    const bool changes_cluster = std::filesystem::exists(folder / protection::kLastClusterFile, error);
+    if (!changes_cluster && (store.empty() || !std::filesystem::exists(store / keymanager::kInvitedKeyFile, error)))
+        return Growth::kNone;
     const int descriptor = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (descriptor < 0) return Growth::kInterrupted;
     const bool is_free = current_environment().lock_file(descriptor, LOCK_SH | LOCK_NB) == 0;
     ::close(descriptor);
-    return is_free ? Growth::kInterrupted : Growth::kRunning;
+    if (!is_free) return Growth::kRunning;
+    if (std::filesystem::exists(folder / protection::kSshGrowthFile, error)) return Growth::kInterruptedOverSsh;
+    return changes_cluster ? Growth::kInterrupted : Growth::kLacksSecondary;
 }
 
 // Free space alone does not show a quota, a lack of inodes or a read-only file system.
@@ -56,10 +63,12 @@ std::string FileWatch::configuration_file() const {
 Task<void> FileWatch::run(std::function<bool(const Address&)> is_paid, std::function<std::string()> fee_recipients) {
     for (std::string in_use;;) {
         const bool tests_disk = disk_suspected_ || !seen_.disk_error.empty();
+        const bool expects_secondary = settings_.expect_secondary == healthcheck::ExpectSecondary::kYes;
         auto look = [data_dir = tests_disk ? settings_.data_dir : "",
+                     store = expects_secondary ? std::filesystem::path{settings_.data_dir} / keymanager::kStoreFolder : "",
                      folder = std::filesystem::path{settings_.cluster_file}.parent_path(), file = configuration_file(),
                      secrets = std::vector{settings_.tls_files().key_file, settings_.password_file}] {
-            Seen seen{find_growth(folder)};
+            Seen seen{find_growth(folder, store)};
             for (const std::string& secret : secrets) {
                 if (!secret.empty() && open_to_other_users(secret)) seen.readable_secrets.push_back(secret);
             }

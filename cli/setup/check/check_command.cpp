@@ -14,7 +14,7 @@
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/machine/machine_lock.hpp"
 #include "cli/setup/setup_commands.hpp"
-#include "cli/shell_word.hpp"
+#include "cli/unfinished_setup.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -35,14 +35,18 @@ std::vector<std::string> parts_here(const Layout& layout) {
     return parts;
 }
 
-std::string next_growth_step(const Layout& layout, StartMethod starting) {
-    const std::string install =
-        "install each archive in " + (layout.cluster_folder() / "archives").string() + " on its machine, unless that is done";
-    if (MachineLock::is_held(layout)) return "leave it running, and " + install;
-    std::string command =
-        layout.is_system() ? "sudo holdfast setup grow" : "holdfast setup grow --root " + shell_word(layout.root.string());
-    if (starting != StartMethod::kSystemd) command += " --start background";
-    return "it was interrupted: resume it with `" + command + "`, and " + install;
+// As after an installation that the operator has finished by hand.
+bool runs_instance(const std::vector<std::string>& parts, const Services& services) {
+    return parts.back() != "protector" && services.runs(parts.back());
+}
+
+std::string next_growth_step(const Layout& layout) {
+    std::error_code error;
+    std::string install = ", and install each archive in " + (layout.cluster_folder() / "archives").string() +
+                          " on its machine, unless that is done";
+    if (fs::exists(ssh_growth_marker(layout), error)) install.clear();
+    if (MachineLock::is_held(layout)) return "leave it running" + install;
+    return "it was interrupted: resume it with " + resume_growth_command(layout) + install;
 }
 
 void check_machine(const Layout& layout, const std::vector<std::string>& parts, StartMethod starting, bool test_notifications,
@@ -56,8 +60,15 @@ void check_machine(const Layout& layout, const std::vector<std::string>& parts, 
     for (const OtherClient& client : find_other_clients(layout, parts.back())) findings.note(client.warning, client.remedy);
     if (parts.back() != "protector") check_deposits(layout, parts.back(), findings);
     std::error_code error;
-    if (const Growth growth{layout, services}; growth.has_begun()) {
-        const std::string next_step = next_growth_step(layout, starting);
+    const Growth growth{layout, services};
+    // Whatever else is wrong here follows from it, and its usual remedy would not fit.
+    const std::string advice = how_to_finish_installation(layout);
+    if (!advice.empty() && !MachineLock::is_held(layout) && !runs_instance(parts, services))
+        return findings.fail("the installation of this machine is unfinished", advice);
+    if (growth.lacks_secondary() && !MachineLock::is_held(layout))
+        findings.fail("the growth is unfinished", growth.describe_unfinished());
+    if (growth.has_begun()) {
+        const std::string next_step = next_growth_step(layout);
         findings.note("`holdfast setup grow` is in progress", next_step);
         findings.set_summary(kUnfinishedGrowth);
         if (!MachineLock::is_held(layout)) findings.fail("the growth is unfinished", growth.describe_unfinished());

@@ -1,4 +1,5 @@
 #include "cli/setup/check/check_running.hpp"
+#include "cli/unfinished_setup.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -55,8 +56,9 @@ void report_protector(const Layout& layout, const ProtectorProbe& probe, const p
             name + ": " + probe.problem,
             "copy the newest cluster.toml to every machine; `holdfast cluster steps` shows which ones lack it");
     }
-    if (std::error_code error; probe.member == own && !probe.answer && !probe.waits_to_rejoin && cluster.members.size() > 1 &&
-                               !std::filesystem::exists(layout.database(), error))
+    std::error_code error;
+    if (probe.member == own && !probe.answer && !probe.waits_to_rejoin && cluster.members.size() > 1 &&
+        !std::filesystem::exists(layout.database(), error))
         return findings.fail(name + " has no database", "sudo holdfast setup rejoin");
     if (!probe.answer) return findings.fail(name + ": " + probe.problem, unreachable_advice(layout, probe, own, services));
     if (!probe.available()) {
@@ -74,7 +76,10 @@ void report_protector(const Layout& layout, const ProtectorProbe& probe, const p
     if (!probe.answer->certificate_problem.empty()) {
         findings.fail(name + " cannot use its new certificate: " + probe.answer->certificate_problem, kCertificateAdvice);
     }
-    if (!probe.answer->change.empty()) findings.note(name + ": " + probe.answer->change);
+    // The protector's advice is for a change by hand.
+    const bool grows = std::filesystem::exists(layout.settings() / kLastClusterFile, error) ||
+                       std::filesystem::exists(installation_marker(layout), error);
+    if (!probe.answer->change.empty() && !grows) findings.note(name + ": " + probe.answer->change);
 }
 
 // The state of a machine that was installed early in a growth. Its files do not show that a growth is in progress.

@@ -16,6 +16,7 @@
 #include "cli/setup/alarms/alarm_options.hpp"
 #include "cli/setup/growth/growth_rollback.hpp"
 #include "cli/setup/growth/member_change.hpp"
+#include "cli/setup/growth/secondary_pairing.hpp"
 #include "cli/setup/key_transfer.hpp"
 #include "cli/setup/links/link_reports.hpp"
 #include "cli/setup/links/link_survey.hpp"
@@ -29,6 +30,7 @@
 #include "cli/setup/maintenance/replacement_keys.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
+#include "cli/unfinished_setup.hpp"
 #include "healthcheck/times.hpp"
 #include "instance/config/options.hpp"
 #include "shared/base/file.hpp"
@@ -70,6 +72,12 @@ Result<void> replace_credential(const Layout& layout, const fs::path& folder, co
     }
     for (const char* extension : {".pem", ".key"}) fs::rename(stem + extension + ".new", stem + extension);
     return success();
+}
+
+Cluster middle_cluster_of(Cluster last) {
+    last.members.resize(2);
+    last.quorum = 2;
+    return last;
 }
 
 Result<void> write_cluster_file(const fs::path& file, const Cluster& cluster) {
@@ -143,8 +151,7 @@ Result<GrowthClusters> plan_growth(const Cluster& first, const GrowthPlan& plan)
         }
         made.last.members.push_back({member_name(i), https_url(hosts[i], port)});
     }
-    made.middle.members = {made.last.members[0], made.last.members[1]};
-    made.middle.quorum = 2;
+    made.middle = middle_cluster_of(made.last);
     HOLDFAST_TRY(protection::check_cluster_change(first, made.middle));
     HOLDFAST_TRY(protection::check_cluster_change(made.middle, made.last));
     return made;
@@ -178,6 +185,12 @@ bool Growth::is_complete() const {
     return !has_begun() && cluster && cluster.value().members.size() > 1;
 }
 
+bool Growth::lacks_secondary() const {
+    return is_complete() && value_in(layout_.file_of("primary"), "expect-secondary") == "yes" && invited_secondary_key(layout_);
+}
+
+bool Growth::has_left_files() const { return has_begun() || (!is_complete() && invited_secondary_key(layout_)); }
+
 Result<void> Growth::renew_own(const GrowthPlan& plan) const {
     const WallTime now = wall_now();
     // Until the primary has switched clusters, it reaches its protector through the loopback address.
@@ -191,12 +204,12 @@ Result<std::vector<SetupBundle>> Growth::pack(const GrowthPlan& plan, const std:
     const std::vector<std::string> hosts = plan.hosts.all();
     HOLDFAST_TRY(const OptionValues primary, read_instance_options(layout_.file_of("primary")));
     HOLDFAST_TRY(const signing::KeystoreLoad keys, open_folder_keys(primary));
-    std::error_code error;
-    fs::remove_all(bundles_folder(), error);
+    const Result<keymanager::PairingKey> pairing_key = invited_secondary_key(layout_);
     std::vector<SetupBundle> bundles;
     for (std::size_t i = 1; i < hosts.size(); ++i) {
         SetupBundle bundle{hosts[i], {.protector = member_name(i), .rejoin = true}};
         bundle.is_witness = hosts[i] == plan.hosts.witness;
+        bundle.overwrites = true;
         if (i == 1) {
             bundle.plan.instance = kSecondInstance;
             bundle.plan.operator_name = kFirstOperator;
@@ -206,10 +219,12 @@ Result<std::vector<SetupBundle>> Growth::pack(const GrowthPlan& plan, const std:
             bundle.options = options_for_secondary(with_stored_alarms(primary));
             bundle.options.erase("fee-recipient");
             bundle.keys = &keys;
+            if (pairing_key) bundle.pairing_key = &pairing_key.value();
             bundle.first_cluster = middle;
         }
         HOLDFAST_TRY(pack_bundle(folder_, bundles_folder(), bundle));
         bundle.keys = nullptr;
+        bundle.pairing_key = nullptr;
         bundles.push_back(std::move(bundle));
     }
     return bundles;
@@ -226,6 +241,9 @@ Result<void> Growth::issue_certificates(const GrowthPlan& plan, const Cluster& l
         if (old != nullptr && host_of(old->url) == machine.host && name != plan.replaced) {
             HOLDFAST_TRY(folder_.refresh(name));
             continue;
+        }
+        if (i == 1) {
+            HOLDFAST_TRY(invite_secondary(layout_));
         }
         HOLDFAST_TRY(issue_replacements(folder_, known, machine));
     }
@@ -260,6 +278,11 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
     if (has_changed_cluster()) {
         HOLDFAST_TRY(prepare_correction(plan));
     }
+    if (!invited_secondary_key(layout_)) {
+        HOLDFAST_TRY(invite_secondary(layout_));
+    }
+    std::error_code ignored;
+    fs::remove_all(bundles_folder(), ignored);
     HOLDFAST_TRY(folder_.write_cluster(clusters.last));
     HOLDFAST_TRY(issue_certificates(plan, clusters.last));
     HOLDFAST_TRY(renew_own(plan));
@@ -310,6 +333,11 @@ bool Growth::uses_last_cluster() const {
 }
 
 Result<void> Growth::recover() const {
+    // The end of a growth removes it first.
+    if (std::error_code error; has_begun() && !fs::exists(middle_file(), error)) {
+        HOLDFAST_TRY(const Cluster last, read_cluster_file(last_file()));
+        HOLDFAST_TRY(write_cluster_file(middle_file(), middle_cluster_of(last)));
+    }
     HOLDFAST_TRY(resume_rollback(layout_, services_));
     if (!has_changed_cluster() || services_.runs("protector")) return success();
     // The interrupted command may also have been changing its cluster.
@@ -361,11 +389,21 @@ Result<std::string> Growth::restore_archives() const {
     HOLDFAST_TRY(const GrowthPlan plan, stored_plan());
     std::string middle;
     if (has_begun()) {
-        HOLDFAST_TRY(const Cluster cluster, read_cluster_file(middle_file()));
-        middle = protection::render_cluster(cluster);
+        // An earlier release may have begun the growth.
+        if (!uses_last_cluster() && !invited_secondary_key(layout_)) {
+            HOLDFAST_TRY(invite_secondary(layout_));
+        }
+        HOLDFAST_TRY(const Cluster last, read_cluster_file(last_file()));
+        middle = protection::render_cluster(middle_cluster_of(last));
     }
     HOLDFAST_TRY(const std::vector<SetupBundle> bundles, pack(plan, middle));
     return bundle_table(bundles_folder(), bundles) + "\n" + copy_commands(bundles_folder(), bundles, ::geteuid() == 0);
+}
+
+Result<bool> Growth::signs_alone(const Cluster& first) const {
+    HOLDFAST_TRY(const Cluster followed, read_cluster_file(value_in(layout_.file_of("primary"), "cluster")));
+    const net::TlsFiles tls = protection::own_files(layout_.cluster_file().string(), kFirstMember, {});
+    return followed.members.size() == 1 && probe_protectors(first, tls).front().answer;
 }
 
 // A protector that may have approved something keeps its address for as long as it runs.
@@ -377,9 +415,9 @@ Result<void> Growth::prepare_correction(const GrowthPlan& plan) {
         return failure(ErrorCode::kRefused,
                        "the growth to " + quorum_text(view.cluster()) + " has begun, so the number of machines cannot change");
     if (must_finish_first(view)) {
-        return failure(
-            ErrorCode::kRefused,
-            "the last step has begun: use `holdfast setup replace MACHINE --address HOST`, which also finishes the growth");
+        return failure(ErrorCode::kRefused, "the last step has begun: use " +
+                                                setup_command(layout_, "replace MACHINE --address HOST") +
+                                                ", which also finishes the growth");
     }
     if (plan.control_port != control_port_of(layout_))
         return failure(ErrorCode::kRefused, "control-port: this growth uses " + std::to_string(control_port_of(layout_)));
@@ -387,11 +425,8 @@ Result<void> Growth::prepare_correction(const GrowthPlan& plan) {
         const std::string& url = view.cluster().members[i].url;
         return url != https_url(hosts[i], i == 0 ? port_of(url) : plan.protector_port) || members[i].member == plan.replaced;
     };
-    const Cluster first = first_cluster_of(view.cluster());
-    HOLDFAST_TRY(const Cluster followed, read_cluster_file(value_in(layout_.file_of("primary"), "cluster")));
-    const net::TlsFiles tls = protection::own_files(layout_.cluster_file().string(), kFirstMember, {});
-    const bool signs_alone = followed.members.size() == 1 && probe_protectors(first, tls).front().answer;
-    if (changes(0) && !changes(1) && !signs_alone)
+    HOLDFAST_TRY(const bool is_alone, signs_alone(first_cluster_of(view.cluster())));
+    if (changes(0) && !changes(1) && !is_alone)
         return failure(ErrorCode::kRefused,
                        "the primary's address is in use, and can change only together with the secondary's");
     for (std::size_t i = 1; i < hosts.size(); ++i) {
@@ -401,39 +436,84 @@ Result<void> Growth::prepare_correction(const GrowthPlan& plan) {
                            " has already joined, and still responds. To replace it, stop it for good first");
     }
     if (changes(0) || changes(1))
-        return signs_alone ? restart_.end_standby() : roll_back_growth(layout_, services_, view, restart_);
+        return is_alone ? restart_.end_standby() : roll_back_growth(layout_, services_, view, restart_);
     for (std::size_t i = 2; i < hosts.size(); ++i) {
         if (changes(i)) return note_replaced_protector(layout_);
     }
     return success();
 }
 
-Result<void> Growth::cancel() const {
+// The conditions are those for replacing the secondary.
+Result<void> Growth::return_to_one_machine() {
+    HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout_, last_file(), kFirstMember));
+    if (must_finish_first(view)) {
+        return failure(ErrorCode::kRefused, "a third protector has joined, so the growth can no longer be cancelled. " +
+                                                setup_command(layout_, "grow") + " finishes it, also without a lost secondary");
+    }
+    HOLDFAST_TRY(const bool is_alone, signs_alone(first_cluster_of(view.cluster())));
+    const std::vector<ProtectorProbe> members = view.query();
+    std::string joined;
+    for (std::size_t i = 1; i < members.size(); ++i) {
+        if (members[i].answer || members[i].elsewhere)
+            joined += (joined.empty() ? "" : " and ") + host_of(view.cluster().members[i].url);
+    }
+    if (members[1].answer || members[1].elsewhere) {
+        return failure(ErrorCode::kRefused,
+                       "the secondary's protector has joined, and still responds. To cancel anyway:\n  1. On " + joined + ", " +
+                           kEraseMachineAdvice + ".\n  2. Repeat this command in a terminal.\n" +
+                           (is_alone ? "Duties continue meanwhile"
+                                     : "Duties then stop, until a doppelganger check of two to three epochs has passed"));
+    }
+    if (!is_alone) return roll_back_growth(layout_, services_, view, restart_);
+    HOLDFAST_TRY(restart_.end_standby());
+    HOLDFAST_TRY(const bool is_still_alone, signs_alone(first_cluster_of(view.cluster())));
+    if (!is_still_alone) return roll_back_growth(layout_, services_, view, restart_);
+    // The protector still serves the cluster of one, so it can undo its change.
+    return change_protector_cluster(layout_, services_, kFirstMember, layout_.cluster_file());
+}
+
+Result<void> Growth::cancel() {
     HOLDFAST_TRY(recover());
-    if (has_changed_cluster())
-        return failure(ErrorCode::kRefused, "the protector cluster has already changed, so the growth cannot be cancelled");
+    if (has_changed_cluster()) {
+        HOLDFAST_TRY(return_to_one_machine());
+    }
     HOLDFAST_TRY(const Cluster first, read_cluster_file(layout_.cluster_file()));
     HOLDFAST_TRY(folder_.write_cluster(first));
     HOLDFAST_TRY(const std::vector<Machine> machines, folder_.machines());
     for (const Machine& machine : machines) {
-        const bool is_new = machine.name == kSecondInstance || (machine.role == Role::kMember && machine.name != kFirstMember);
+        const bool is_new = machine.name == kSecondInstance || machine.name == kStandbyInstance ||
+                            (machine.role == Role::kMember && machine.name != kFirstMember);
         HOLDFAST_TRY(is_new ? folder_.forget(machine.name) : folder_.refresh(machine.name));
     }
     HOLDFAST_TRY(set_value_in(layout_.file_of("protector"), "listen", ""));
     HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "control-listen", ""));
-    // The link test has made it listen on all addresses.
-    HOLDFAST_TRY(restart_protector());
-    for (const fs::path& path : {bundles_folder(), middle_file(), last_file()}) fs::remove_all(path);
+    // The link test has made it listen on all addresses. An interrupted cancellation may have been changing its cluster.
+    HOLDFAST_TRY(restart_protector("--change-cluster"));
+    for (const fs::path& path : {bundles_folder(), ssh_growth_marker(layout_)}) fs::remove_all(path);
+    HOLDFAST_TRY(remove_own_files());
+    withdraw_invitation(layout_);
     return success();
 }
 
 std::string Growth::describe_unfinished() const {
-    if (!has_changed_cluster()) {
-        return "This machine still signs alone. Repeat `holdfast setup grow` with the right addresses, or end it with --cancel";
+    const std::string resume = resume_growth_command(layout_);
+    const std::string cancel = setup_command(layout_, "grow --cancel");
+    if (is_complete()) {
+        std::error_code error;
+        return "The secondary has never run, so there is no failover. " +
+               (fs::exists(ssh_growth_marker(layout_), error)
+                    ? "Resume with " + resume
+                    : "Repeat `holdfast setup install` on its machine; " + resume + " writes its archive again");
     }
-    return "Until the growth is finished, duties may need both of the first two machines. Repeat `holdfast setup grow`; a "
-           "failed machine may get another address, or be replaced with `holdfast setup replace`. " +
-           leaving_during_growth(layout_.settings());
+    if (!has_changed_cluster()) {
+        return "This machine still signs alone. Resume with " + resume + ", adding all addresses if one was wrong, or end " +
+               "the growth with " + cancel;
+    }
+    return "Until the growth is finished, duties may need both of the first two machines. Resume with " + resume + ". " +
+           (uses_last_cluster() ? "If a machine is lost, " + setup_command(layout_, "grow") + " finishes without it"
+                                : "If a machine is lost, give it another address, replace it with " +
+                                      setup_command(layout_, "replace MACHINE") + ", or return to one machine with " + cancel) +
+           ". " + leaving_during_growth(layout_.settings());
 }
 
 // 2 of 2 is less available than one machine, so the growth enters it only when it can also leave it.
@@ -443,7 +523,7 @@ Result<void> Growth::wait_for_machines(Duration limit) const {
     if (has_changed_cluster()) return success();
     // So far it listens only on the loopback address, and has no certificate for the other.
     if (!view.query().front().responds()) {
-        HOLDFAST_TRY(restart_protector());
+        HOLDFAST_TRY(restart_protector("--change-cluster"));  // see cancel()
     }
     HOLDFAST_TRY(wait_for_links(layout_, view, true, limit));
     print_line("All machines reach each other in both directions");
@@ -484,8 +564,8 @@ Result<void> Growth::run(Duration limit) {
     if (left_out_.empty()) return success();
     return failure(ErrorCode::kUnavailable, "the growth has finished without the machine `" + left_out_ +
                                                 "`, which does not respond. Another failure stops all duties. Repeat `holdfast "
-                                                "setup install` there, or run `holdfast setup replace " +
-                                                left_out_ + "` here");
+                                                "setup install` there, or run " +
+                                                setup_command(layout_, "replace " + left_out_) + " here");
 }
 
 Result<bool> Growth::step(Duration limit) {
@@ -538,7 +618,8 @@ Result<void> Growth::wait_for_last_cluster(const ProtectorClusterView& view, Dur
         if (wall_now() - last_seen >= kMachineLostAfter && waits_for_second_protector()) {
             missing +=
                 ". No duties are performed until the secondary's protector runs. If that machine is lost, interrupt this "
-                "command and run `holdfast setup replace secondary`";
+                "command and run " +
+                setup_command(layout_, "replace secondary") + ", or " + setup_command(layout_, "grow --cancel");
         }
         if (std::exchange(shown, missing) != missing) print_line("Waiting for " + missing);
         if (wall_now() >= give_up) return failure(ErrorCode::kTimeout, "timed out waiting for " + missing);
@@ -579,15 +660,18 @@ Result<void> Growth::finish() const {
     for (const char* part : {"protector", "primary"}) {
         HOLDFAST_TRY(set_value_in(layout_.file_of(part), "cluster", toml_text(layout_.cluster_file().string())));
     }
-    std::error_code error;
-    for (const char* extension : {".pem", ".key"}) {
-        fs::remove(layout_.settings() / (std::string{kStandbyInstance} + extension), error);
-    }
-    // The final cluster's file marks the growth as unfinished, and resuming needs the intermediate one.
-    fs::remove(last_file(), error);
-    if (error) return failure(ErrorCode::kIo, "cannot remove " + last_file().string() + ": " + error.message());
-    fs::remove(middle_file(), error);
+    return remove_own_files();
+}
+
+Result<void> Growth::remove_own_files() const {
     forget_replaced_protectors(layout_);
+    const std::string standby = (layout_.settings() / kStandbyInstance).string();
+    // The final cluster's file marks the growth as unfinished, so it goes last.
+    for (const fs::path& file : {fs::path{standby + ".pem"}, fs::path{standby + ".key"}, middle_file(), last_file()}) {
+        std::error_code error;
+        fs::remove(file, error);
+        if (error) return failure(ErrorCode::kIo, "cannot remove " + file.string() + ": " + error.message());
+    }
     return success();
 }
 

@@ -56,6 +56,10 @@ public:
     [[nodiscard]] bool has_begun() const;
     // Whether this machine's cluster has several protectors, and no growth is in progress.
     [[nodiscard]] bool is_complete() const;
+    // Whether this machine's part is complete, and the growth's secondary has never connected to the primary.
+    [[nodiscard]] bool lacks_secondary() const;
+    // Whether there is a growth to cancel, which includes an interrupted begin().
+    [[nodiscard]] bool has_left_files() const;
     // Writes both cluster files, this machine's new certificates, and the other machines' archives. Returns the instructions.
     // A later call corrects the addresses of machines that have not joined or have failed.
     [[nodiscard]] Result<std::string> begin(const GrowthPlan& plan);
@@ -68,15 +72,15 @@ public:
     [[nodiscard]] bool must_finish_first(const ProtectorClusterView& last) const;
     // The plan of the growth that is in progress or complete.
     [[nodiscard]] Result<GrowthPlan> stored_plan() const;
-    // Writes its archives again, with the same certificates. Returns the instructions.
+    // Writes its archives again, with the same certificates, and the present keys and options. Returns the instructions.
     [[nodiscard]] Result<std::string> restore_archives() const;
     [[nodiscard]] std::filesystem::path bundles_folder() const { return layout_.cluster_folder() / "archives"; }
     // After begin(): fails if `plan` names machines other than those of the growth, in progress or complete.
     [[nodiscard]] Result<void> check_same_machines(const GrowthPlan& plan) const;
     // Whether this machine's protector has left the cluster of one.
     [[nodiscard]] bool has_changed_cluster() const;
-    // Undoes begin(), unless the cluster has changed.
-    [[nodiscard]] Result<void> cancel() const;
+    // Returns to one machine, unless a second quorum could exist, and undoes begin(). After an interruption, call it again.
+    [[nodiscard]] Result<void> cancel();
     // What an unfinished growth means for duties, and how to go on or back.
     [[nodiscard]] std::string describe_unfinished() const;
     // Runs until the primary is on duty in the last cluster. Waits for the other machines.
@@ -98,6 +102,9 @@ private:
     [[nodiscard]] bool uses_last_cluster() const;
     // Whether this machine's protector has restarted at 2 of 2, and the second one, which must confirm it, does not respond.
     [[nodiscard]] bool waits_for_second_protector() const;
+    // Whether the primary still gets its approvals from the cluster of one.
+    [[nodiscard]] Result<bool> signs_alone(const protection::Cluster& first) const;
+    [[nodiscard]] Result<void> return_to_one_machine();
     [[nodiscard]] Result<void> prepare_correction(const GrowthPlan& plan);
     [[nodiscard]] Result<void> issue_certificates(const GrowthPlan& plan, const protection::Cluster& last) const;
     [[nodiscard]] Result<void> wait_for_last_cluster(const ProtectorClusterView& view, Duration limit);
@@ -110,6 +117,7 @@ private:
     Result<bool> step(Duration limit);
     Result<void> follow(const std::filesystem::path& cluster_file, Duration limit);
     Result<void> finish() const;
+    Result<void> remove_own_files() const;
 };
 
 }  // namespace holdfast::cli

@@ -15,6 +15,7 @@
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/setup_bundle.hpp"
+#include "cli/unfinished_setup.hpp"
 #include "shared/base/file.hpp"
 #include "shared/net/url.hpp"
 #include "shared/protection/admin/own_files.hpp"
@@ -36,9 +37,6 @@ constexpr const char* kRollbackLockoutWarning =
     "\"Returning to one machine\" in docs/reference/setup.md";
 
 fs::path replaced_protector_marker(const Layout& layout) { return layout.settings() / "growth-replaced-protector"; }
-
-// Its existence marks an unfinished rollback.
-fs::path rollback_export(const Layout& layout) { return layout.settings() / "rollback-slashing-protection.json"; }
 
 // The files of halts, disputes and replaced certificates stay.
 Result<void> move_grown_database(const Layout& layout) {
@@ -70,12 +68,11 @@ Result<std::string> find_unknown_protectors(const Layout& layout, const Protecto
         const ProtectorProbe& probe = members[i];
         const std::string name = probe.member + " at " + last.cluster().members[i].url;
         if (probe.answer || probe.elsewhere) {
-            if (i == 1) return failure(ErrorCode::kRefused, name + " responds again; run `holdfast setup grow`");
+            if (i == 1) return failure(ErrorCode::kRefused, name + " responds again; run " + resume_growth_command(layout));
             return failure(ErrorCode::kRefused,
                            "this machine's protector needs the secondary's after a restart, and cannot sign alone while " +
-                               name +
-                               " has a database. If you can, start the secondary again and run `holdfast setup grow`. "
-                               "If it is lost for good:\n  1. On the machine of " +
+                               name + " has a database. If you can, start the secondary again and run " +
+                               resume_growth_command(layout) + ". If it is lost for good:\n  1. On the machine of " +
                                probe.member + ", " + kEraseMachineAdvice +
                                ".\n  2. Repeat this command in a terminal, and confirm that the databases are erased");
         }
@@ -130,7 +127,8 @@ Result<void> check_halts_carry_over(const Layout& layout, std::uint64_t halted) 
     if (records.listed().size() >= halted) return success();
     return failure(ErrorCode::kRefused, "some halted keys are missing from " + file +
                                             ", so a new database would let them sign. "
-                                            "Restore that file, or start the secondary again and run `holdfast setup grow`");
+                                            "Restore that file, or start the secondary again and run " +
+                                            resume_growth_command(layout));
 }
 
 Result<std::string> export_own_records(const Layout& layout) {

@@ -9,6 +9,7 @@
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/remote/ssh_growth.hpp"
 #include "cli/setup/setup_commands.hpp"
+#include "cli/unfinished_setup.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -23,7 +24,8 @@ constexpr const char* kGrowExamples =
     "\n"
     "Run it on the machine where you ran `holdfast setup`, and leave it running. With --ssh, it installs the other machines;\n"
     "otherwise it prints a command for each. This takes about four epochs, and no duty is missed.\n"
-    "After an interruption, run it again to resume. The addresses are then needed only to correct one.\n";
+    "It continues if its terminal is lost. After an interruption, run it again to resume, however much later. The\n"
+    "addresses and the options for ssh are then needed only to correct one.\n";
 
 struct GrowOptions {
     SetupTarget target;
@@ -45,7 +47,9 @@ struct GrowOptions {
                    plan.protector_port, {1, 65'535});
         set.number({.name = "control-port", .value = "PORT", .help = "control port of the instances"}, plan.control_port,
                    {1, 65'535});
-        set.toggle({.name = "cancel", .help = "stay one machine; possible until step 1 begins", .in_file = false}, cancel);
+        set.toggle(
+            {.name = "cancel", .help = "return to one machine; possible until a third protector has joined", .in_file = false},
+            cancel);
         target.declare(set);
         set.duration({.name = "wait", .help = "how long to wait for the other machines"}, wait, Duration{},
                      std::chrono::hours{24 * 30});
@@ -58,7 +62,8 @@ Result<void> grow(const GrowOptions& options, Growth& growth) {
     if (options.ssh.enabled) {
         HOLDFAST_TRY(const GrowthPlan plan, begins ? Result<GrowthPlan>{options.plan} : growth.stored_plan());
         const auto pack = [&] { return begins ? growth.begin(plan) : growth.restore_archives(); };
-        return grow_over_ssh(options.target, options.ssh, growth, plan, pack, options.wait);
+        const SshOptions ssh = begins ? options.ssh : with_stored_options(options.ssh, options.target.layout());
+        return grow_over_ssh(options.target, ssh, growth, plan, pack, options.wait);
     }
     const std::filesystem::path marker = ssh_growth_marker(options.target.layout());
     std::error_code error;
@@ -72,12 +77,18 @@ Result<void> grow(const GrowOptions& options, Growth& growth) {
             "%s\nIn any order, on machines that have the package holdfast; holdfast-protector is enough where only a\n"
             "protector runs. Leave this command running: it continues automatically when those machines are ready.\n\n",
             table.c_str());
-    } else if (std::filesystem::exists(marker, error)) {
-        HOLDFAST_TRY(const std::string table, growth.restore_archives());
-        print_text("Resuming without --ssh, so install the archives by hand.\n\n" + table + "\n");
+    } else if (const Result<std::string> table = growth.restore_archives()) {
+        print_line(std::filesystem::exists(marker, error) ? "Resuming without --ssh, so install the archives by hand."
+                                                          : "Resuming.");
+        print_text(
+            "The archives now have this machine's present keys and options. Where `holdfast setup install` has not\n"
+            "finished, install the new one.\n\n" +
+            table.value() + "\n");
+    } else if (growth.has_begun()) {
+        // The other machines may already have theirs, and duties may depend on finishing.
+        print_warning("the archives could not be written again: " + table.error().message);
     } else {
-        std::printf("Resuming. The archives for the other machines are in %s\n",
-                    (options.target.layout().cluster_folder() / "archives").c_str());
+        return table.error();
     }
     std::fflush(stdout);
     std::filesystem::remove(marker, error);
@@ -105,7 +116,11 @@ int run_setup_grow(const Words& words) {
     } else if (services.starting() == StartMethod::kPrint) {
         problems.emplace_back("start: growing restarts the services, which needs systemd or --start background");
     } else if (options.cancel) {
-        if (!growth.has_begun()) problems.emplace_back("cancel: no growth is in progress");
+        if (!growth.has_left_files()) {
+            problems.emplace_back(growth.is_complete()
+                                      ? "cancel: no growth is in progress; the protectors are already those of a pair"
+                                      : "cancel: no growth is in progress");
+        }
     } else if (!growth.has_begun() && !growth.is_complete()) {
         if (options.plan.hosts.primary.empty())
             problems.emplace_back("address: is required: the address at which the other machines reach this one");
@@ -119,22 +134,24 @@ int run_setup_grow(const Words& words) {
         if (!corrects) problems.push_back(same.error().message);
     }
     if (!problems.empty()) return complain(kGrowProgram, problems);
-    if (growth.is_complete() && !std::filesystem::exists(ssh_growth_marker(layout), error)) {
+    if (growth.is_complete() && !growth.lacks_secondary() && !std::filesystem::exists(ssh_growth_marker(layout), error)) {
         std::printf("This machine is already part of that pair.\n");
         print_result(false);
         return kExitDone;
     }
     const auto lock = MachineLock::take(layout);
     if (!lock) return fail(kGrowProgram, lock.error().message);
+    const bool only_writes_archives = growth.lacks_secondary() && !options.ssh.enabled;
     if (const auto done = options.cancel ? growth.cancel() : grow(options, growth); !done)
         return fail(kGrowProgram, done.error().message + (growth.has_begun() ? "\n" + growth.describe_unfinished() : ""));
     if (options.cancel) {
-        std::filesystem::remove(ssh_growth_marker(layout), error);
         print_text(std::string{"This machine stays alone. On each of the others, "} + kEraseMachineAdvice +
                    ". Delete the archives too.\n");
         print_result(true);
         return kExitDone;
     }
+    if (only_writes_archives)
+        print_line("This machine's part is complete. There is no failover until the secondary is installed.");
     const auto view = ProtectorClusterView::open(layout, layout.cluster_file(), kFirstMember);
     if (!view) return fail(kGrowProgram, view.error().message);
     std::printf(

@@ -272,7 +272,7 @@ int run_set(const Words& words) {
     const Form form{.program = kSetProgram,
                     .repeatable = {"unset", "validators", "beacon-nodes", "add-beacon-node", "remove-beacon-node", "notify"}};
     if (const auto code = read_words(set, form, words, none)) return *code;
-    const Result<LocalInstance> instance = LocalInstance::find(options.target.layout().settings());
+    const Result<LocalInstance> instance = LocalInstance::find(options.target.layout().settings(), true);
     if (!instance) return fail(kSetProgram, instance.error().message);
     if (!options.alarms.empty()) return set_alarms(kSetProgram, options.alarms, instance.value());
     if (options.changes_nodes()) return change_nodes(options, instance.value());

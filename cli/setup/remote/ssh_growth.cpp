@@ -1,6 +1,7 @@
 #include "cli/setup/remote/ssh_growth.hpp"
 
 #include "cli/setup/advice.hpp"
+#include "cli/setup/inputs/node_threshold.hpp"
 #include "cli/setup/links/link_reports.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/maintenance/machine_address.hpp"
@@ -13,7 +14,7 @@ namespace fs = std::filesystem;
 namespace {
 
 // A machine that has joined cannot take new keys, and issuing them would shut it out.
-Result<void> check_new_machines_are_empty(const Growth& growth, const GrowthPlan& plan,
+Result<void> check_new_machines_are_empty(const Layout& layout, const Growth& growth, const GrowthPlan& plan,
                                           const std::vector<RemoteMachine>& machines) {
     const Result<GrowthPlan> stored = growth.stored_plan();
     const std::vector<std::string> before = stored ? stored.value().hosts.all() : std::vector<std::string>{};
@@ -22,18 +23,34 @@ Result<void> check_new_machines_are_empty(const Growth& growth, const GrowthPlan
         const RemoteMachine& machine = machines[i - 1];
         const bool keeps_keys = i < before.size() && before[i] == hosts[i] && member_name(i) != plan.replaced;
         if (keeps_keys || !machine.reported("has-protector")) continue;
-        return failure(ErrorCode::kRefused,
-                       "that machine is already installed as the " + machine.name() +
-                           ", so nothing was changed. Check the destination. " +
-                           (growth.has_changed_cluster() ? "To continue with it, run `holdfast setup grow --ssh`. " : "") +
-                           "To use it as a new machine, log in there, " + kEraseMachineAdvice);
+        return failure(
+            ErrorCode::kRefused,
+            "that machine is already installed as the " + machine.name() + ", so nothing was changed. Check the destination. " +
+                (growth.has_changed_cluster() ? "To continue with it, run " + setup_command(layout, "grow --ssh") + ". " : "") +
+                "To use it as a new machine, log in there, " + kEraseMachineAdvice);
     }
     return success();
 }
 
+std::string render_ssh_options(const SshOptions& options) {
+    OptionValues values{{"ssh-to", {OptionValue::Form::kList, options.destinations}},
+                        {"beacon-nodes", {OptionValue::Form::kList, options.beacon_nodes}}};
+    std::erase_if(values, [](const auto& value) { return value.second.items.empty(); });
+    if (options.threshold > 0) values.emplace(kThresholdOption, threshold_value(options.threshold));
+    return "# `holdfast setup grow --ssh` has not finished.\n" + render_options(values);
+}
+
 }  // namespace
 
-fs::path ssh_growth_marker(const Layout& layout) { return layout.settings() / "ssh-grow.pending"; }
+SshOptions with_stored_options(SshOptions given, const Layout& layout) {
+    const Result<OptionValues> stored = read_options_file(ssh_growth_marker(layout).string());
+    if (!stored) return given;
+    if (given.destinations.empty()) given.destinations = option_list(stored.value(), "ssh-to");
+    if (!given.beacon_nodes.empty()) return given;
+    given.beacon_nodes = option_list(stored.value(), "beacon-nodes");
+    if (given.threshold == 0) given.threshold = threshold_in(stored.value());
+    return given;
+}
 
 Result<void> grow_over_ssh(const SetupTarget& target, const SshOptions& options, Growth& growth, const GrowthPlan& plan,
                            const std::function<Result<std::string>()>& pack, Duration limit) {
@@ -50,13 +67,12 @@ Result<void> grow_over_ssh(const SetupTarget& target, const SshOptions& options,
     }
     SshDelivery delivery{options, layout, cluster};
     HOLDFAST_TRY(delivery.connect(machines, Prompter{!target.yes}));
-    HOLDFAST_TRY(check_new_machines_are_empty(growth, plan, delivery.machines()));
+    HOLDFAST_TRY(check_new_machines_are_empty(layout, growth, plan, delivery.machines()));
     const auto write_archives = [&]() -> Result<void> {
         const Result<std::string> packed = pack();
         // A refusal deletes the earlier archives too. With the marker, `setup grow` writes them again.
         if (packed || growth.has_begun()) {
-            HOLDFAST_TRY(
-                write_private_file(ssh_growth_marker(layout).string(), "`holdfast setup grow --ssh` has not finished.\n"));
+            HOLDFAST_TRY(write_private_file(ssh_growth_marker(layout).string(), render_ssh_options(options)));
         }
         return packed ? success() : Result<void>{packed.error()};
     };
@@ -73,8 +89,8 @@ Result<void> grow_over_ssh(const SetupTarget& target, const SshOptions& options,
         return !fs::exists(layout.file_of(kSecondInstance), error) && Services{layout, target.how()}.runs("protector");
     };
     const auto run = [&] { return growth.has_begun() ? growth.run(limit) : Result<void>{success()}; };
-    HOLDFAST_TRY(delivery.install({"primary", run, waits_left, is_between_restarts,
-                                   "run `holdfast setup grow --ssh` with the same options for ssh and beacon nodes"}));
+    HOLDFAST_TRY(
+        delivery.install({"primary", run, waits_left, is_between_restarts, "run " + setup_command(layout, "grow --ssh")}));
     std::error_code ignored;
     fs::remove(ssh_growth_marker(layout), ignored);
     return success();

@@ -24,7 +24,6 @@ namespace holdfast::keymanager {
 
 namespace {
 
-constexpr const char* kPairingKeyFile = "pairing-key";
 constexpr const char* kApprovalFile = "approved-pairing-key";
 constexpr std::size_t kPairingFileBytesMax = 1024;
 // Part of the peer protocol.
@@ -79,8 +78,8 @@ PairingKey PairingKey::generate() {
     return PairingKey{std::move(secret)};
 }
 
-Result<PairingKey> PairingKey::load(const std::filesystem::path& store) {
-    const std::string file = (store / kPairingKeyFile).string();
+Result<PairingKey> PairingKey::load(const std::filesystem::path& store, const char* name) {
+    const std::string file = (store / name).string();
     HOLDFAST_TRY(std::string text, read_file(file, kPairingFileBytesMax));
     ethereum::SecretKey secret;
     const Result<void> parsed = from_hex(first_line(text), secret.writable().data(), ethereum::SecretKey::kSize);
@@ -90,9 +89,9 @@ Result<PairingKey> PairingKey::load(const std::filesystem::path& store) {
     return PairingKey{std::move(secret)};
 }
 
-Result<void> PairingKey::save(const std::filesystem::path& store) const {
+Result<void> PairingKey::save(const std::filesystem::path& store, const char* name) const {
     std::string text = to_hex(secret_.view().data(), ethereum::SecretKey::kSize);
-    Result<void> written = write_private_file((store / kPairingKeyFile).string(), text);
+    Result<void> written = write_private_file((store / name).string(), text);
     OPENSSL_cleanse(text.data(), text.size());
     return written;
 }
@@ -127,8 +126,9 @@ Result<std::string> parse_pairing_key(std::string_view text) {
 Result<void> approve_pairing_key(const std::filesystem::path& store, const std::string& key) {
     namespace fs = std::filesystem;
     const fs::path file = store / kApprovalFile;
-    HOLDFAST_TRY(write_private_file(file.string(), key + "\n"));
     std::error_code error;
+    fs::remove(store / kInvitedKeyFile, error);
+    HOLDFAST_TRY(write_private_file(file.string(), key + "\n"));
     fs::permissions(file, fs::perms::group_read | fs::perms::others_read, fs::perm_options::add, error);
     if (error) return failure(ErrorCode::kIo, "cannot make " + file.string() + " readable: " + error.message());
     return success();
@@ -141,7 +141,7 @@ std::string approved_pairing_key(const std::filesystem::path& store) {
 
 void remove_pairing_approval(const std::filesystem::path& store) {
     std::error_code ignored;
-    std::filesystem::remove(store / kApprovalFile, ignored);
+    for (const char* name : {kInvitedKeyFile, kApprovalFile}) std::filesystem::remove(store / name, ignored);
 }
 
 }  // namespace holdfast::keymanager

@@ -12,12 +12,16 @@
 
 namespace holdfast::keymanager {
 
+inline constexpr const char* kPairingKeyFile = "pairing-key";
+// The secret of the approved key, while a growth's secondary has not paired. It is removed with the approval.
+inline constexpr const char* kInvitedKeyFile = "invited-pairing-key";
+
 class PairingKey {
 public:
     [[nodiscard]] static PairingKey generate();
     // kNotFound if the store has none, kMalformed if it is damaged.
-    [[nodiscard]] static Result<PairingKey> load(const std::filesystem::path& store);
-    [[nodiscard]] Result<void> save(const std::filesystem::path& store) const;
+    [[nodiscard]] static Result<PairingKey> load(const std::filesystem::path& store, const char* name = kPairingKeyFile);
+    [[nodiscard]] Result<void> save(const std::filesystem::path& store, const char* name = kPairingKeyFile) const;
 
     // 0x and the compressed point in hexadecimal.
     [[nodiscard]] const std::string& public_key() const { return public_key_; }

@@ -107,7 +107,7 @@ class Links(GrowthTest):
         self.prepare()
         self.lose("secondary", WITNESS_JOINED)
         self.assertEqual(self.growing.wait(LONG), 1)
-        self.assertIn("run `holdfast setup replace secondary`", self.growing.printed())
+        self.assertIn(f"run `holdfast setup replace secondary --root {self.first.root} --start background`", self.growing.printed())
         self.growing = self.first.begin("setup", "replace", "secondary")
         self.growing.wait(LONG)
         self.install_archives("secondary")

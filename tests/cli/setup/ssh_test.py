@@ -181,7 +181,7 @@ class Ssh(SetupTest):
 
         password.unlink()
         hold.unlink()
-        shown += run_program(self.argv("grow", *self.options), TIMEOUT, check=True).stdout
+        shown += run_program(self.argv("grow"), TIMEOUT, check=True).stdout
         compare(self, "sudo holdfast setup grow --ssh", shown)
         self.assertNotIn(PASSWORD, shown + (self.hosts / "ssh.log").read_text())
         self.assertIn("Result: unchanged", run_program(self.argv(*self.grow, *self.options), check=True).stdout)
@@ -200,6 +200,23 @@ class Ssh(SetupTest):
         self.assertEqual(replacement.read("p2.pem"), self.first.read("cluster/p2/p2.pem"))
         self.assertIn("3 of 3 protectors are available", replacement.check(code=None))
         self.assertEqual(self.archives(), [])
+
+    def test_cancellation_after_the_witness_has_joined(self) -> None:
+        self.first.holdfast("setup")
+        user = self.type_command(*self.grow, *self.options)
+        self.wait_for(user, "[witness] Protector p3: started")
+        self.assertEqual(user.end(), 1, user.shown)
+        wait_until(lambda: not self.archives(), TIMEOUT, "the archives to be deleted")
+        self.assertIn(f"1. On {SECONDARY} and {WITNESS}, interrupt", self.first.holdfast("setup", "grow", "--cancel", code=1))
+        self.secondary.end()
+        self.assertIn("no longer be cancelled", self.first.holdfast("setup", "grow", "--cancel", code=1))
+        self.witness.end()
+        self.assertIn("--yes does not confirm this", self.first.holdfast("setup", "grow", "--cancel", "--yes", code=1))
+        user = Typist(self.first.argv("setup", "grow", "--cancel"))
+        user.answer("Type erased", "erased")
+        self.assertEqual(user.wait(TIMEOUT), 0, user.shown)
+        wait_until(lambda: "1 of 1 protector is available" in self.first.check(code=None), TIMEOUT, "the protector")
+        self.assertNotIn("grow", self.first.check(code=None))
 
     def test_replacement_after_a_power_cut_in_step_2(self) -> None:
         self.first.holdfast("setup")
