@@ -23,20 +23,22 @@ class Login:
                                                       r"PS1='[exit $?]\$ ' exec bash --norc --noediting"))
         self._await_prompt(0, 60)
 
-    def run(self, command: str, timeout: float) -> str:
-        """Returns the command's output. Raises ProcessError unless it exits with 0."""
+    def run(self, command: str, timeout: float, until: str = "") -> str:
+        """Returns the command's output. Raises ProcessError unless it exits with 0. It is left running once it has printed `until`."""
         start = len(self.terminal.shown)
         self.terminal.press(command + "\n")
-        if code := self._await_prompt(start, timeout):
+        if code := self._await_prompt(start, timeout, until):
             raise ProcessError(f"{command} exited with code {code}:\n{self.terminal.shown[start:][-2000:]}")
         return self.terminal.shown[start:]
 
-    def _await_prompt(self, start: int, timeout: float) -> int:
+    def _await_prompt(self, start: int, timeout: float, until: str = "") -> int:
         copied, end = start, time.monotonic() + timeout
         while time.monotonic() < end and self.terminal.process.poll() is None:
             shown = self.terminal.shown
             print(shown[copied:], end="", file=sys.stderr, flush=True)
             copied = len(shown)
+            if until and until in shown[start:]:
+                return 0
             if prompt := re.search(_PROMPT, shown[start:]):
                 return int(prompt[1])
             time.sleep(0.3)  # also lets a program turn the echo off after it has asked for a password

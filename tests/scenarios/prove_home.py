@@ -3,6 +3,10 @@
 The machines are booted Debian systems with sshd and the manual's WireGuard tunnel. An ordinary user, whose sudo asks for a password,
 takes one validator over from eth-docker's files. At most five commands in one terminal must then lead to a tested pair.
 
+The growth is disturbed twice. In step 1 the user's own ssh connection is cut, and the growth must continue. In step 2 its connection
+to the secondary is cut, which needs a password to reopen. No service may stop, `holdfast check` must fail on all three machines, and
+the command that it prints must finish the growth.
+
 Each machine in turn loses power at the start of a slot in which the validator attests, and stays off for the whole next epoch.
 Then the home's public address changes, the primary's machine reboots, and `setup replace` installs a new secondary over ssh.
 The simulated chain counts the duties. No attestation may be missed, and other duties only in the slot of the primary's power cut.
@@ -12,6 +16,7 @@ Needs root. With HOLDFAST_BIN, the packages are made of those programs, and noth
 import contextlib
 import json
 import pathlib
+import re
 import shlex
 import sys
 import time
@@ -29,10 +34,10 @@ from harness.home_network import (
     Tunnel,
 )
 from harness.login import Login
-from harness.package_pair import SECONDARY
+from harness.package_pair import PRIMARY, PROTECTOR, SECONDARY
 from harness.proof import conclude
 
-from .prove_witness import HOME, TOOLS, USER, Proof, as_user, make_parser, prove
+from .prove_witness import HOME, TOOLS, USER, WAIT, Proof, as_user, make_parser, prove
 
 COMMANDS_MAX = 5
 COMMAND_EPOCHS = 20  # the time limit of one command
@@ -145,9 +150,42 @@ class Home(Proof):
         commands = [command for section in GROWTH_SECTIONS for command in manual.commands("start/setup.md", section)]
         self._figures["commands"] = len(commands)
         self._expect(len(commands) <= COMMANDS_MAX, f"the manual needs these commands: {commands}")
-        self._type(commands)
+        self._type([self._interrupt_growth(commands[0]), *commands[1:]])
         self._expect(bool(self._takeovers()), "the manual's commands did not test the secondary")
         self._expect_no_archives()
+
+    def _cut_ssh(self, machine: Machine) -> None:
+        """Kills the ssh server's process for each of the user's connections."""
+        found = machine.must("sh", "-c", f"grep -las '^sshd[a-z-]*: {USER}@' /proc/[0-9]*/cmdline; true")
+        machine.must("sh", "-c", "kill -KILL " + " ".join(path.split("/")[2] for path in found.split()))
+
+    def _interrupt_growth(self, command: str) -> str:
+        """Returns the command that `holdfast check` gives for resuming."""
+        def check(role: str) -> str:
+            return self._meanwhile(lambda: str(self._machines[role].call("holdfast", "check")[1]))
+
+        def begin() -> str:
+            login = Login(self._witness, USER, self._responses)
+            address = command.split("--address ")[1].split()[0]
+            login.run(f"ssh -t {address} {command}", WAIT, until="Step 1 of 2")
+            self._cut_ssh(self._primary)
+            login.terminal.press("exit\n")
+            return ""
+
+        self._meanwhile(begin, WAIT)
+        cluster = pathlib.Path(self._primary.path("/etc/holdfast/cluster.toml"))
+        self._rig.wait(lambda: "quorum = 2" in cluster.read_text(), WAIT, "the growth to reach step 2 without its terminal")
+        self._cut_ssh(self._secondary)
+        self._poll(self._primary, "sh", "-c", "holdfast status | grep '^Action:.*setup grow --ssh'")
+        self._rig.book.sleep_to_slot(self._next_attestation() + 1)
+        for machine, unit in ((self._primary, PROTECTOR), (self._primary, PRIMARY), (self._secondary, PROTECTOR)):
+            self._expect(machine.show(unit)["ActiveState"] == "active", f"{unit} does not run on {machine.name}")
+        self._expect_no_archives()
+        reports = {role: check(role) for role in ROLES}
+        for role, report in reports.items():
+            print(f"{role}$ sudo holdfast check\n{report}", file=sys.stderr)
+            self._expect(re.search("WRONG .* is unfinished", report) is not None, f"the {role} does not report the growth")
+        return str(re.findall("resume it with `(.*?)`", reports["primary"])[0])
 
     def _takeovers(self) -> list[str]:
         """The secondary's log lines about going on duty."""
