@@ -43,7 +43,8 @@ Result<void> write_installation_marker(const Layout& layout, const std::string& 
 std::string how_to_finish_installation(const Layout& layout) {
     std::error_code error;
     if (!fs::exists(installation_marker(layout), error)) return {};
-    const OptionValues marker = read_options_file(installation_marker(layout).string()).value_or(OptionValues{});
+    const Result<OptionValues> stored = read_options_file(installation_marker(layout).string());
+    const OptionValues marker = stored ? stored.value() : OptionValues{};
     const std::string archive = option_text(marker, "archive");
     if (!fs::exists(archive, error)) {
         return "its archive is no longer here. Install another copy, or run `sudo holdfast check` on the machine that created "
