@@ -400,12 +400,6 @@ Result<std::string> Growth::restore_archives() const {
     return bundle_table(bundles_folder(), bundles) + "\n" + copy_commands(bundles_folder(), bundles, ::geteuid() == 0);
 }
 
-Result<bool> Growth::signs_alone(const Cluster& first) const {
-    HOLDFAST_TRY(const Cluster followed, read_cluster_file(value_in(layout_.file_of("primary"), "cluster")));
-    const net::TlsFiles tls = protection::own_files(layout_.cluster_file().string(), kFirstMember, {});
-    return followed.members.size() == 1 && probe_protectors(first, tls).front().answer;
-}
-
 // A protector that may have approved something keeps its address for as long as it runs.
 Result<void> Growth::prepare_correction(const GrowthPlan& plan) {
     HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout_, last_file(), kFirstMember));
@@ -425,8 +419,11 @@ Result<void> Growth::prepare_correction(const GrowthPlan& plan) {
         const std::string& url = view.cluster().members[i].url;
         return url != https_url(hosts[i], i == 0 ? port_of(url) : plan.protector_port) || members[i].member == plan.replaced;
     };
-    HOLDFAST_TRY(const bool is_alone, signs_alone(first_cluster_of(view.cluster())));
-    if (changes(0) && !changes(1) && !is_alone)
+    const Cluster first = first_cluster_of(view.cluster());
+    HOLDFAST_TRY(const Cluster followed, read_cluster_file(value_in(layout_.file_of("primary"), "cluster")));
+    const net::TlsFiles tls = protection::own_files(layout_.cluster_file().string(), kFirstMember, {});
+    const bool signs_alone = followed.members.size() == 1 && probe_protectors(first, tls).front().answer;
+    if (changes(0) && !changes(1) && !signs_alone)
         return failure(ErrorCode::kRefused,
                        "the primary's address is in use, and can change only together with the secondary's");
     for (std::size_t i = 1; i < hosts.size(); ++i) {
@@ -436,7 +433,7 @@ Result<void> Growth::prepare_correction(const GrowthPlan& plan) {
                            " has already joined, and still responds. To replace it, stop it for good first");
     }
     if (changes(0) || changes(1))
-        return is_alone ? restart_.end_standby() : roll_back_growth(layout_, services_, view, restart_);
+        return signs_alone ? restart_.end_standby() : roll_back_growth(layout_, services_, view, restart_);
     for (std::size_t i = 2; i < hosts.size(); ++i) {
         if (changes(i)) return note_replaced_protector(layout_);
     }
@@ -450,26 +447,18 @@ Result<void> Growth::return_to_one_machine() {
         return failure(ErrorCode::kRefused, "a third protector has joined, so the growth can no longer be cancelled. " +
                                                 setup_command(layout_, "grow") + " finishes it, also without a lost secondary");
     }
-    HOLDFAST_TRY(const bool is_alone, signs_alone(first_cluster_of(view.cluster())));
     const std::vector<ProtectorProbe> members = view.query();
     std::string joined;
     for (std::size_t i = 1; i < members.size(); ++i) {
         if (members[i].answer || members[i].elsewhere)
             joined += (joined.empty() ? "" : " and ") + host_of(view.cluster().members[i].url);
     }
-    if (members[1].answer || members[1].elsewhere) {
-        return failure(ErrorCode::kRefused,
-                       "the secondary's protector has joined, and still responds. To cancel anyway:\n  1. On " + joined + ", " +
-                           kEraseMachineAdvice + ".\n  2. Repeat this command in a terminal.\n" +
-                           (is_alone ? "Duties continue meanwhile"
-                                     : "Duties then stop, until a doppelganger check of two to three epochs has passed"));
-    }
-    if (!is_alone) return roll_back_growth(layout_, services_, view, restart_);
-    HOLDFAST_TRY(restart_.end_standby());
-    HOLDFAST_TRY(const bool is_still_alone, signs_alone(first_cluster_of(view.cluster())));
-    if (!is_still_alone) return roll_back_growth(layout_, services_, view, restart_);
-    // The protector still serves the cluster of one, so it can undo its change.
-    return change_protector_cluster(layout_, services_, kFirstMember, layout_.cluster_file());
+    if (!members[1].answer && !members[1].elsewhere) return roll_back_growth(layout_, services_, view, restart_);
+    return failure(ErrorCode::kRefused,
+                   "the secondary's protector has joined, and still responds. To cancel anyway:\n  1. On " + joined + ", " +
+                       kEraseMachineAdvice +
+                       ".\n  2. Repeat this command in a terminal.\nDuties then stop, until a doppelganger check of two to "
+                       "three epochs has passed");
 }
 
 Result<void> Growth::cancel() {
@@ -487,8 +476,8 @@ Result<void> Growth::cancel() {
     }
     HOLDFAST_TRY(set_value_in(layout_.file_of("protector"), "listen", ""));
     HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "control-listen", ""));
-    // The link test has made it listen on all addresses. An interrupted cancellation may have been changing its cluster.
-    HOLDFAST_TRY(restart_protector("--change-cluster"));
+    // The link test has made it listen on all addresses.
+    HOLDFAST_TRY(restart_protector());
     for (const fs::path& path : {bundles_folder(), ssh_growth_marker(layout_)}) fs::remove_all(path);
     HOLDFAST_TRY(remove_own_files());
     withdraw_invitation(layout_);
@@ -523,7 +512,7 @@ Result<void> Growth::wait_for_machines(Duration limit) const {
     if (has_changed_cluster()) return success();
     // So far it listens only on the loopback address, and has no certificate for the other.
     if (!view.query().front().responds()) {
-        HOLDFAST_TRY(restart_protector("--change-cluster"));  // see cancel()
+        HOLDFAST_TRY(restart_protector());
     }
     HOLDFAST_TRY(wait_for_links(layout_, view, true, limit));
     print_line("All machines reach each other in both directions");

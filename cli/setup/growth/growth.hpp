@@ -102,8 +102,6 @@ private:
     [[nodiscard]] bool uses_last_cluster() const;
     // Whether this machine's protector has restarted at 2 of 2, and the second one, which must confirm it, does not respond.
     [[nodiscard]] bool waits_for_second_protector() const;
-    // Whether the primary still gets its approvals from the cluster of one.
-    [[nodiscard]] Result<bool> signs_alone(const protection::Cluster& first) const;
     [[nodiscard]] Result<void> return_to_one_machine();
     [[nodiscard]] Result<void> prepare_correction(const GrowthPlan& plan);
     [[nodiscard]] Result<void> issue_certificates(const GrowthPlan& plan, const protection::Cluster& last) const;
