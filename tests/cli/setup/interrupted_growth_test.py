@@ -58,7 +58,7 @@ class Site:
         self.write_followed_file(POOL)
         for argv in list(self.changes):
             done = run_program(argv, LIMIT)
-            if done.returncode == 0:
+            if done.returncode == 0 or (done.returncode == 3 and not self.is_installed("secondary")):  # 3: not yet confirmed
                 self.changes.remove(argv)
             else:
                 self.test.assertRegex(done.stderr, "resume it with `holdfast setup grow --root", f"{argv}: {done.stdout}")
@@ -105,6 +105,9 @@ class Site:
     def has_printed(self, name: str, pattern: str) -> bool:
         return re.search(pattern, self.commands[name].printed()) is not None
 
+    def is_installed(self, name: str) -> bool:
+        return ("protector" if name == "witness" else name) in self.machines[name].pids()
+
     def wait_for(self, step: str) -> None:
         """wait_until() polls too rarely for the short steps."""
         deadline = clock.Deadline(LIMIT)
@@ -137,6 +140,8 @@ class Site:
                 "findings": re.findall("^WRONG.*", machine.check(code=None), re.MULTILINE)}
             if name not in BOTH:
                 continue
+            # The secondary's file has it only if it was set before the archive was written. `holdfast set` shows what applies.
+            state[name][name + ".toml"].pop("external-monitoring", None)
             listed = http_json.get(f"http://127.0.0.1:{machine.status_port}/v1/validators")["validators"]
             state[name] |= {
                 "keys": {self.keys.index(one["pubkey"]): one["fee_recipient"] for one in listed if one["status"] == "enabled"},
@@ -207,7 +212,7 @@ class GrowthTest(SetupTest):
 
 
 class AWeekLater(GrowthTest):
-    slot_ms = 24000
+    slot_ms = 12000
     resumed = list(STEPS) if EVERY_WRITE else [*random.Random(SEED).sample(list(STEPS)[1:-1], 1), list(STEPS)[-1]]
     cancelled = CANCELLABLE_STEPS if EVERY_WRITE else random.Random(SEED).sample(CANCELLABLE_STEPS[1:], 1)
     validators = KEYS_PER_SITE * (1 + len(resumed) + len(cancelled))
@@ -229,7 +234,7 @@ class AWeekLater(GrowthTest):
         clock.sleep(150)
         self.assertRegex(self.holdfast_status(site), "Action: +The growth into a pair is unfinished", step)
         for name in site.commands.keys() - {"primary"}:
-            if site.commands[name].exit_code != 0:
+            if not site.is_installed(name):
                 self.assertIn("WRONG  the installation of this machine is unfinished", site.machines[name].check(code=1), step)
         site.change()
         site.signal(signal.SIGSTOP)
@@ -254,7 +259,9 @@ class AWeekLater(GrowthTest):
         for name in ("secondary", "witness"):
             if name not in site.commands:
                 site.install(name)
-            elif site.commands[name].exit_code != 0:
+            elif site.is_installed(name):
+                del site.commands[name]
+            else:
                 site.copy_archive(name)
                 site.commands[name] = site.advised(site.machines[name].check(code=1), "setup install /")
         site.finish()
