@@ -11,6 +11,7 @@
 #include "cli/setup/machine/derived_options.hpp"
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/one_machine.hpp"
+#include "cli/setup/protector_cluster_view.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
 #include "shared/signing/keymanager/key_files.hpp"
@@ -31,6 +32,12 @@ std::string cluster_id_in(const fs::path& file) {
     auto loaded = protection::load_cluster(file.string());
     const auto* cluster = std::get_if<protection::Cluster>(&loaded);
     return cluster == nullptr ? std::string{} : to_hex(cluster->id());
+}
+
+// A protector leaves the previous cluster once nothing has used that for a minute, as while the primary is down.
+bool has_protector_left_primary(const Layout& layout) {
+    const auto view = ProtectorClusterView::open(layout, value_in(layout.file_of("primary"), "cluster"), kFirstMember);
+    return view && view.value().query().front().elsewhere;
 }
 
 Result<void> hand_over(int (*command)(const Words&), const std::string& socket, const char* what) {
@@ -108,7 +115,7 @@ Result<void> StandbyRestart::wait_for(const std::string& part) const {
 Result<void> StandbyRestart::restart_primary(const fs::path& cluster_file) {
     const auto health = health_of("primary");
     if (health && health.value().configuration.cluster == cluster_id_in(cluster_file)) return success();
-    if (health && health.value().on_duty) {
+    if (health && health.value().on_duty && !has_protector_left_primary(layout_)) {
         HOLDFAST_TRY(hand_over(run_failover, layout_.socket_of("primary").string(), "the handover to the standby"));
     }
     HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "cluster", toml_text(cluster_file.string())));
@@ -127,6 +134,11 @@ Result<void> StandbyRestart::end_standby() {
 
 Result<void> StandbyRestart::run(const fs::path& cluster_file) {
     if (!services_.runs("secondary")) {
+        // It then performs no duties, and would never be ready.
+        if (has_protector_left_primary(layout_)) {
+            HOLDFAST_TRY(restart_primary(cluster_file));
+            return end_standby();
+        }
         HOLDFAST_TRY(check_no_doppelganger());
         // Wait until no key is suspended.
         HOLDFAST_TRY(wait_for("primary"));

@@ -212,10 +212,11 @@ class GrowthTest(SetupTest):
 
 
 class AWeekLater(GrowthTest):
-    slot_ms = 12000
+    slot_ms = 36000  # the week costs time for each slot and validator, and a growth for each second
     resumed = list(STEPS) if EVERY_WRITE else [*random.Random(SEED).sample(list(STEPS)[1:-1], 1), list(STEPS)[-1]]
     cancelled = CANCELLABLE_STEPS if EVERY_WRITE else random.Random(SEED).sample(CANCELLABLE_STEPS[1:], 1)
     validators = KEYS_PER_SITE * (1 + len(resumed) + len(cancelled))
+    sim_options = ("--others", max(64, 3 * validators))  # enough to finalize
 
     def interrupt_at(self, step: str) -> Site:
         site = next(self.sites)
@@ -355,6 +356,34 @@ class AtWrites(GrowthTest):
             self.repeat_with_kills(site, {"primary": cancel})
             self.assert_state(site, alone)
             site.end()
+
+
+class PrimaryWasDown(GrowthTest):
+    """The first protector then leaves the primary's cluster."""
+
+    validators = KEYS_PER_SITE
+
+    def resume(self, ends_standby: bool) -> None:
+        site = next(self.sites)
+        site.grow()
+        site.install_others()
+        site.wait_for("the first standby starts")
+        site.interrupt("primary")
+        primary = site.first.pids()["primary"]
+        if ends_standby:
+            site.first.stop("secondary")
+        site.first.send_signal(primary, signal.SIGSTOP)
+        clock.sleep(120)
+        site.first.send_signal(primary, signal.SIGCONT)
+        site.grow()
+        site.finish()
+        self.final_state(site, "primary")
+
+    def test_with_a_standby(self) -> None:
+        self.resume(ends_standby=False)
+
+    def test_without_a_standby(self) -> None:
+        self.resume(ends_standby=True)
 
 
 class Unpaired(PairTest):
