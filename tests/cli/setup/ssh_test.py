@@ -127,6 +127,32 @@ class Ssh(SetupTest):
             write_script(self.hosts / SECONDARY / "holdfast", script)
             self.assertRegex(self.refusal(*self.grow, *self.options), "(?s)is too old.*not installed; install the package holdfast-protector")
 
+    def test_an_interrupt_during_a_restart_leaves_the_protector_running(self) -> None:
+        self.first.holdfast("setup")
+        before = self.first.pids()["protector"]
+        os.kill(before, signal.SIGSTOP)  # so that its stop takes as long as this test needs
+        user = Typist(self.first.argv("setup", *self.grow))
+        self.addCleanup(user.process.kill)
+        try:
+            wait_until(lambda: "ShdPnd:\t0000000000004000" in pathlib.Path(f"/proc/{before}/status").read_text(), TIMEOUT, "SIGTERM")
+            user.press("\x03")
+            self.wait_for(user, "^C")
+        finally:
+            os.kill(before, signal.SIGCONT)
+        self.assertEqual(user.wait(TIMEOUT), -signal.SIGINT, user.shown)
+        wait_until(lambda: self.first.pids().get("protector", before) != before, 10, "a new protector")
+
+    def test_a_growth_finishes_without_its_terminal(self) -> None:
+        self.first.holdfast("setup")
+        user = self.type_command(*self.grow, *self.options)
+        self.wait_for(user, "[primary] Step 1 of 2")
+        user.hang_up()
+        self.assertRegex(self.first.holdfast("setup", "grow", code=1), f"stop it with `kill {user.process.pid}`")
+        self.assertEqual(user.wait(2 * TIMEOUT), 0, self.first.logs())
+        self.assertIn("3 of 3 protectors are available", self.secondary.check(code=None))
+        self.assertEqual(set(self.secondary.pids()), {"protector", "secondary"})
+        self.assertEqual(self.archives(), [])
+
     def test_interrupted_growth_and_replacement(self) -> None:
         self.first.holdfast("setup")
         user = self.type_command(*self.grow, *self.options)
@@ -155,7 +181,7 @@ class Ssh(SetupTest):
 
         password.unlink()
         hold.unlink()
-        shown += run_program(self.argv("grow", *self.options), TIMEOUT, check=True).stdout
+        shown += run_program(self.argv("grow"), TIMEOUT, check=True).stdout
         compare(self, "sudo holdfast setup grow --ssh", shown)
         self.assertNotIn(PASSWORD, shown + (self.hosts / "ssh.log").read_text())
         self.assertIn("Result: unchanged", run_program(self.argv(*self.grow, *self.options), check=True).stdout)
@@ -174,6 +200,23 @@ class Ssh(SetupTest):
         self.assertEqual(replacement.read("p2.pem"), self.first.read("cluster/p2/p2.pem"))
         self.assertIn("3 of 3 protectors are available", replacement.check(code=None))
         self.assertEqual(self.archives(), [])
+
+    def test_cancellation_after_the_witness_has_joined(self) -> None:
+        self.first.holdfast("setup")
+        user = self.type_command(*self.grow, *self.options)
+        self.wait_for(user, "[witness] Protector p3: started")
+        self.assertEqual(user.end(), 1, user.shown)
+        wait_until(lambda: not self.archives(), TIMEOUT, "the archives to be deleted")
+        self.assertIn(f"1. On {SECONDARY} and {WITNESS}, interrupt", self.first.holdfast("setup", "grow", "--cancel", code=1))
+        self.secondary.end()
+        self.assertIn("no longer be cancelled", self.first.holdfast("setup", "grow", "--cancel", code=1))
+        self.witness.end()
+        self.assertIn("--yes does not confirm this", self.first.holdfast("setup", "grow", "--cancel", "--yes", code=1))
+        user = Typist(self.first.argv("setup", "grow", "--cancel"))
+        user.answer("Type erased", "erased")
+        self.assertEqual(user.wait(TIMEOUT), 0, user.shown)
+        wait_until(lambda: "1 of 1 protector is available" in self.first.check(code=None), TIMEOUT, "the protector")
+        self.assertNotIn("grow", self.first.check(code=None))
 
     def test_replacement_after_a_power_cut_in_step_2(self) -> None:
         self.first.holdfast("setup")
