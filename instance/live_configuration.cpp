@@ -18,6 +18,7 @@ void LiveConfiguration::on_keys() {
     configuration_.examples = std::move(before.examples);
     exclusions_.update(configuration_);
     if (settings_.part == Part::kSecondary && before.fee_recipients != configuration_.fee_recipients) update_proposers();
+    if (engine_) engine_->set_register_on_duty_only(!registrations_agree());
     on_change_();
     const std::size_t unpaid = count_unpaid(settings_, registry_, keys);
     if (std::exchange(unpaid_, unpaid) != unpaid && unpaid > 0) log_warn("{}", find_unpaid(settings_, registry_, keys));
@@ -53,11 +54,21 @@ void LiveConfiguration::update_proposers() {
     const bool agrees = primary_fee_recipients_ &&
                         (primary_fee_recipients_->empty() || primary_fee_recipients_ == configuration_.fee_recipients);
     proposers.prepare_on_duty_only = !agrees;
+    proposers.register_on_duty_only = !registrations_agree();
     engine_->use_proposers(std::move(proposers));
 }
 
+bool LiveConfiguration::registrations_agree() const {
+    return !polled_.fee_recipients.empty() && polled_.fee_recipients == configuration_.fee_recipients &&
+           polled_.gas_limit == configuration_.gas_limit;
+}
+
 void LiveConfiguration::on_primary(const healthcheck::PolledAnswer& answer) {
-    // What a primary said last still holds while it is silent or starting.
+    polled_ = answer.health
+                  ? RegisteredValues{answer.health->configuration.fee_recipients, answer.health->configuration.gas_limit}
+                  : RegisteredValues{};
+    if (engine_) engine_->set_register_on_duty_only(!registrations_agree());
+    // For this instance's beacon nodes, what a primary said last still holds while it is silent or starting.
     const std::string said = answer.health ? answer.health->configuration.fee_recipients : std::string{};
     if (!primary_fee_recipients_ || (!said.empty() && said != *primary_fee_recipients_)) {
         primary_fee_recipients_ = said;

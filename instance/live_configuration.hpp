@@ -43,6 +43,12 @@ public:
     void set_examples(DifferenceExamples examples);
 
 private:
+    // Digests, as in healthcheck::Configuration.
+    struct RegisteredValues {
+        std::string fee_recipients;
+        std::string gas_limit;
+    };
+
     const Settings& settings_;
     const duties::ValidatorRegistry& registry_;
     healthcheck::Configuration configuration_;
@@ -55,9 +61,11 @@ private:
     std::vector<PublicKey> last_keys_;  // as of when there last were any
     std::string ineffective_warning_;
     std::optional<std::string> primary_fee_recipients_;  // its digest; none before the first poll, empty if unknown
+    RegisteredValues polled_;                            // the primary's, at the latest poll; empty if that has failed
 
     void check_fee_recipients(const std::vector<PublicKey>& keys);
     void update_proposers();
+    [[nodiscard]] bool registrations_agree() const;
 };
 
 }  // namespace holdfast::instance

@@ -115,6 +115,7 @@ public:
         options_.proposers = std::move(proposers);
         if (duties_) duties_->on_settings_changed();
     }
+    void set_register_on_duty_only(bool value) { options_.proposers.register_on_duty_only = value; }
 
     // Goes on duty: acquires a generation, keeps out of our duties what the instance before may have signed, opens the gate,
     // publishes that once more, and catches up with the votes that were decided while the gate was closed (this epoch's, and

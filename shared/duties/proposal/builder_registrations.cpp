@@ -67,7 +67,7 @@ Task<void> BuilderRegistrations::send_due(Slot slot, Proposals proposals) {
         if (on_duty_) signed_.clear();
         start_over();
     }
-    if (settings_.prepare_on_duty_only && !on_duty_) {
+    if (is_withheld(slot)) {
         start_over();
         co_return;
     }
@@ -85,6 +85,10 @@ Task<void> BuilderRegistrations::send_due(Slot slot, Proposals proposals) {
         if (batch.size() == per_request_) post(std::exchange(batch, {}));
     }
     if (!batch.empty()) post(batch);
+}
+
+bool BuilderRegistrations::is_withheld(Slot slot) const {
+    return (settings_.prepare_on_duty_only || settings_.register_on_duty_only) && !parts_.may_perform(slot);
 }
 
 // Checked in every epoch, because an upgraded beacon node can announce the fork at any time.
@@ -180,7 +184,7 @@ Task<Result<void>> BuilderRegistrations::send(beacon::BeaconNode& node, std::vec
         return one.message.fee_recipient != settings_.fee_recipient(one.message.pubkey) ||
                (latest != signed_.end() && latest->second.signature != one.signature);
     });
-    if (registrations.empty()) co_return success();
+    if (registrations.empty() || (!on_duty_ && is_withheld(parts_.slots.slot_at(parts_.clock.now())))) co_return success();
     auto body = std::make_shared<const std::string>(beacon::encode_registrations(registrations));
     co_return co_await node.register_validators(std::move(body), deadline);
 }

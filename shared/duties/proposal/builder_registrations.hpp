@@ -3,9 +3,9 @@
 // registration is signed once and resent unchanged until its settings change, this instance goes on duty or the clock is set.
 //
 // The standby registers too, because Prysm and Teku query builders only for validators registered through the same node.
-// Relays keep the registration with the latest timestamp, so the standby signs with the genesis time, the earliest that relays
-// accept. Nimbus and Grandine forward only the last registration that they received, so the standby leaves them out.
-// It sends nothing while ProposerSettings::prepare_on_duty_only is set.
+// It signs with the genesis time, the earliest that relays accept, but some relays take a changed fee recipient or gas limit
+// whatever its timestamp. So it sends nothing while ProposerSettings::prepare_on_duty_only or register_on_duty_only is set.
+// Nimbus and Grandine forward only the last registration that they received, so the standby leaves them out.
 //
 // Specification: Beacon API registerValidator; builder-specs, bellatrix/validator.md, "Validator registration".
 #pragma once
@@ -36,6 +36,8 @@ public:
 
     // Sends the registrations due in `slot`, upcoming proposers first. Does nothing without builders or from Gloas on.
     Task<void> send_due(Slot slot, Proposals proposals);
+    // Whether this instance is a standby that must not register.
+    [[nodiscard]] bool is_withheld(Slot slot) const;
     // The number of registrations that a beacon node has accepted.
     [[nodiscard]] std::uint64_t accepted() const { return accepted_; }
 

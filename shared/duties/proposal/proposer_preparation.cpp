@@ -55,7 +55,7 @@ Task<void> ProposerPreparation::run() {
     recorded_for_.reset();  // the store has been loaded since
     for (;;) {
         const Slot slot = parts_.slots.slot_at(parts_.clock.now());
-        const bool withheld = settings_.prepare_on_duty_only && !parts_.may_perform(slot);
+        const bool withheld = registrations_.is_withheld(slot);
         tell_fee_recipients(slot);
         co_await tell_preferences(slot);
         co_await tell_builders(slot);

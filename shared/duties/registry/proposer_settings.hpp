@@ -55,6 +55,8 @@ public:
     // Fee recipients and registrations are sent only while on duty: the instance on duty may share the beacon nodes, and have
     // other addresses.
     bool prepare_on_duty_only{false};
+    // The same for registrations alone, which reach relays that both instances share.
+    bool register_on_duty_only{false};
 
     // None: the key has no duty to propose that could pay anybody; its proposals are still made, a warning says so at start.
     [[nodiscard]] std::optional<Address> fee_recipient(const PublicKey& key) const;

@@ -195,6 +195,19 @@ TEST_F(BuilderRegistrationsTest, FeeRecipientsThatMayDiffer_NotOnStandby_AndAtOn
     EXPECT_THAT(fakes[0]->prepared, SizeIs(1));
 }
 
+TEST_F(BuilderRegistrationsTest, WithoutEvidenceOfAgreement_OnlyFeeRecipientsOnStandby_AndAtOnceOnDuty) {
+    settings.use_builder = true;
+    settings.register_on_duty_only = true;
+    gate.close();
+    begin(Slot{3});
+    time.advance(2 * kSlotTime);
+    EXPECT_THAT(fakes[0]->registered, IsEmpty());
+    EXPECT_THAT(fakes[0]->prepared, SizeIs(1));
+    gate.open();
+    time.advance(kSlotTime / 24);
+    EXPECT_THAT(registered(), SizeIs(2));
+}
+
 TEST_F(BuilderRegistrationsTest, UpcomingProposersComeFirst) {
     settings.use_builder = true;
     proposals[Epoch{0}] = {{proposal(kFirst, 9), proposal(kSecond, 5)}, std::nullopt};
