@@ -49,6 +49,9 @@ Result<void> fill_bundle(const ClusterFolder& cluster, const fs::path& folder, c
         HOLDFAST_TRY(const OptionValues options, copy_option_files(bundle.options, {}, folder / "files", "files"));
         HOLDFAST_TRY(write_private_file((folder / "instance.toml").string(), render_options(options)));
     }
+    for (const auto& [name, content] : bundle.more_files) {
+        HOLDFAST_TRY(write_private_file((folder / name).string(), content));
+    }
     if (!bundle.first_cluster.empty()) {
         HOLDFAST_TRY(write_private_file((folder / "first.toml").string(), bundle.first_cluster));
     }

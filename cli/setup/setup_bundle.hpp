@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -48,6 +49,7 @@ struct SetupBundle {
     const keymanager::PairingKey* pairing_key{nullptr};  // which the other instance has approved
     std::string key_origin{};                            // the folder that `keys` came from; empty: unknown
     bool overwrites{false};                              // otherwise an existing archive is kept
+    std::map<std::string, std::string> more_files{};     // their content, by name
 
     [[nodiscard]] std::string name() const {
         if (is_witness) return kWitnessArchive;

@@ -28,6 +28,7 @@
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/machine/machine_lock.hpp"
 #include "cli/setup/machine/machine_plan.hpp"
+#include "cli/setup/maintenance/replacement_state.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/setup_bundle.hpp"
@@ -156,11 +157,13 @@ public:
             HOLDFAST_TRY(prepare_instance());
         }
         warn_of(find_other_clients(layout_, plan_.instance));
+        HOLDFAST_TRY(wait_for_survivor(layout_, bundle_, plan_, services_, options_.wait));
         HOLDFAST_TRY(services_.start(plan_.instance));
         fs::remove(installation_marker(layout_), error);
         std::printf("The %s: %s\n", plan_.instance.c_str(), started(plan_.instance).c_str());
         if (services_.starting() != StartMethod::kPrint) {
             HOLDFAST_TRY(wait_for_instance());
+            HOLDFAST_TRY(wait_for_first_sync(layout_, bundle_, plan_, options_.wait));
         }
         return conclude();
     }
@@ -501,6 +504,7 @@ private:
             std::printf("`%s` on this machine refers to the copy %s; keep it in sync with the original\n", option,
                         file.c_str());
         }
+        HOLDFAST_TRY(install_replacement_state(layout_, bundle_, plan_.instance, instance.more));
         instance.fee_recipient = plan_.fee_recipient;
         instance.control_listen = usable_listen_address(plan_.control_listen);
         instance.primary = plan_.primary;

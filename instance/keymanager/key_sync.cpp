@@ -1,5 +1,6 @@
 #include "instance/keymanager/key_sync.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -73,9 +74,9 @@ Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token, 
     if (!key_) co_return no_pairing_key();
     const ManagerDependencies& deps = manager_.dependencies();
     auto work = [key = key_, text = std::move(text), store = manager_.files().folder()]() mutable {
-        return std::pair{parse(*key, std::move(text)), approved_pairing_key(store)};
+        return std::pair{parse(*key, std::move(text)), approved_pairing_keys(store)};
     };
-    std::pair<Result<Envelope>, std::string> read = co_await deps.workers.run(std::move(work));
+    std::pair<Result<Envelope>, std::vector<std::string>> read = co_await deps.workers.run(std::move(work));
     if (!read.first) co_return read.first.error();
     Contact& sender = read.first.value().sender;
     sender.has_token = has_token;
@@ -84,7 +85,8 @@ Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token, 
         co_return failure(ErrorCode::kRefused,
                           "both instances are named " + sender.name + "; set a different --instance on each");
     }
-    const PairingFacts facts{read.second, deps.retired, unix_seconds_of(deps.clock.now())};
+    const bool is_approved = std::ranges::find(read.second, sender.key) != read.second.end();
+    const PairingFacts facts{is_approved ? sender.key : "", deps.retired, unix_seconds_of(deps.clock.now())};
     const Admission admission = admit(manager_.key_registry(), sender, facts);
     if (admission == Admission::kRefuse) {
         // The sender's key is not shown, so that the operator takes it from the machine that should have it.
@@ -117,8 +119,8 @@ Task<Result<void>> KeySync::record(Contact sender, Admission admission) {
     if (!saved || admission != Admission::kPair) co_return saved;
     log_info("Paired with {}, whose pairing key is {}", sender.name, sender.key);
     refusal_.clear();
-    auto clean = [store = manager_.files().folder()] {
-        remove_pairing_approval(store);
+    auto clean = [store = manager_.files().folder(), key = sender.key] {
+        end_pairing_approval(store, key);
         return true;
     };
     co_await manager_.dependencies().workers.run(std::move(clean));

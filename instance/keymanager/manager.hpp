@@ -21,6 +21,7 @@
 #include "shared/base/notifier.hpp"
 #include "shared/base/time.hpp"
 #include "shared/base/worker_pool.hpp"
+#include "shared/signing/keymanager/followed_sources.hpp"
 #include "shared/signing/keymanager/key_files.hpp"
 #include "shared/signing/keymanager/key_registry.hpp"
 
@@ -58,6 +59,8 @@ struct ManagerHooks {
     std::function<void()> on_settings;
     // See ValidatorRegistry::applied_entry(). May be empty.
     std::function<signing::KeySettings(const PublicKey&)> applied_entry{};
+    // The files and URLs that this instance follows. May be empty.
+    std::function<FollowedSources()> followed{};
 };
 
 struct ManagerDependencies {
@@ -149,11 +152,12 @@ private:
     struct DeleteRequest;
     struct SyncMessage;
     struct Partner {
-        std::string run{};           // from its last message
-        std::uint64_t seen{0};       // we have all its changes up to this one
-        std::uint64_t confirmed{0};  // it has all of ours up to this one
-        std::uint64_t messages{0};   // received from it
-        bool synchronized{false};    // no more of its changes follow
+        std::string run{};                          // from its last message
+        std::uint64_t seen{0};                      // we have all its changes up to this one
+        std::uint64_t confirmed{0};                 // it has all of ours up to this one
+        std::uint64_t messages{0};                  // received from it
+        bool synchronized{false};                   // no more of its changes follow
+        std::optional<FollowedSources> followed{};  // as stored in this run
     };
     // A mutex for tasks. Usage: while (mutex.locked) co_await mutex.released.wait(); const TaskLock lock{mutex};
     struct TaskMutex {
@@ -228,6 +232,7 @@ private:
     Task<Result<void>> hear_from_older_partners();
     Task<Result<bool>> apply_keys(std::shared_ptr<SyncMessage> update);
     static std::unique_ptr<Result<SyncMessage>> parse_sync_message(const std::string& text);
+    Task<void> store_followed(std::shared_ptr<SyncMessage> update);
 };
 
 }  // namespace holdfast::keymanager

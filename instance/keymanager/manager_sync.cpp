@@ -34,6 +34,7 @@ struct Manager::SyncMessage {
     std::map<PublicKey, DecryptedKey> opened;  // the local keys among `keys` that are in use
     std::optional<StoredAlarms> alarms;        // all of them, in every message; none from versions that ignore them
     std::optional<instance::AnnouncedFees> fees;
+    std::optional<FollowedSources> followed;  // none from versions that do not send them
 };
 
 Task<Result<std::string>> Manager::write_sync_message(std::string to) {
@@ -77,6 +78,7 @@ Task<Result<std::string>> Manager::write_sync_message(std::string to) {
             for (const auto& row : part.choices) text.object([&] { write_row(text, row.first, row.second); });
         });
         text.object("alarms", [&] { key_registry_.alarms().write_values(text); });
+        if (hooks_.followed) write_followed_sources(text, "followed", hooks_.followed());
         if (!own_fees_) return;
         const instance::AnnouncedFees& fees = *own_fees_;
         text.object("announced_fees", [&] {
@@ -122,6 +124,7 @@ std::unique_ptr<Result<Manager::SyncMessage>> Manager::parse_sync_message(const 
         }
         if (const Json::Value& fees = object["announced_fees"]; fees.isObject())
             update.fees = instance::AnnouncedFees{text_in(fees, "digest"), number_in(fees, "number")};
+        if (object.isMember("followed")) update.followed = read_followed_sources(object["followed"]);
         return update;
     };
     return std::make_unique<Result<SyncMessage>>(parse());
@@ -242,6 +245,18 @@ Task<Result<bool>> Manager::apply_keys(std::shared_ptr<SyncMessage> update) {
     co_return co_await deps_.workers.run(std::move(clean));
 }
 
+// Nothing but a replacement needs the file, so a failure only causes another attempt at the next message.
+Task<void> Manager::store_followed(std::shared_ptr<SyncMessage> update) {
+    if (!update->followed || !hooks_.followed || update->from == healthcheck::kTemporaryStandby) co_return;
+    if (partners_[update->from].followed == update->followed) co_return;
+    PairSources sources{*update->followed, hooks_.followed()};
+    auto write = [store = files_.folder(), update, sources = std::move(sources)] {
+        return static_cast<bool>(save_pair_sources(store, update->from, sources));
+    };
+    const bool saved = co_await deps_.workers.run(std::move(write));
+    if (saved) partners_[update->from].followed = update->followed;
+}
+
 Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
     auto parse = [text = std::move(text)] { return parse_sync_message(text); };
     std::unique_ptr<Result<SyncMessage>> parsed = co_await deps_.workers.run(std::move(parse));
@@ -270,6 +285,7 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
         const Result<void> saved = co_await save();
         HOLDFAST_CO_TRY(saved);
     }
+    co_await store_followed(update);
     Partner& partner = partners_[update->from];
     ++partner.messages;
     partner.synchronized = synchronized;

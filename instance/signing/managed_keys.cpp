@@ -113,6 +113,10 @@ keymanager::ManagerHooks ManagedKeys::manager_hooks() {
         registry_.set_keymanager(manager_.key_registry());
         hooks_.on_settings();
     };
+    hooks.followed = [this] {
+        return keymanager::followed_sources(settings_.proposer_settings, settings_.fee_recipient_file,
+                                            registry_.fee_recipient_files());
+    };
     return hooks;
 }
 

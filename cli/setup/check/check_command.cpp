@@ -13,6 +13,7 @@
 #include "cli/setup/links/link_reports.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/machine/machine_lock.hpp"
+#include "cli/setup/maintenance/pending_replacement.hpp"
 #include "cli/setup/setup_commands.hpp"
 #include "cli/unfinished_setup.hpp"
 #include "shared/base/program.hpp"
@@ -136,6 +137,7 @@ int run_check(const Words& words) {
                                        "; run `holdfast setup` first");
     }
     Findings findings;
+    check_replacements(layout, findings);
     check_machine(layout, parts, target.how(), test_notifications, findings);
     std::fputs((verdict_text(layout, parts) + findings.text()).c_str(), stdout);
     return findings.failure_count() == 0 ? kExitDone : kExitFailed;

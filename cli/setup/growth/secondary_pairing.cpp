@@ -28,6 +28,8 @@ Result<keymanager::PairingKey> invited_secondary_key(const Layout& layout) {
     return keymanager::PairingKey::load(store_of_primary(layout), keymanager::kInvitedKeyFile);
 }
 
-void withdraw_invitation(const Layout& layout) { keymanager::remove_pairing_approval(store_of_primary(layout)); }
+void withdraw_invitation(const Layout& layout) {
+    static_cast<void>(keymanager::write_pairing_approvals(store_of_primary(layout), {}));
+}
 
 }  // namespace holdfast::cli

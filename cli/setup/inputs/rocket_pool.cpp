@@ -53,11 +53,15 @@ Result<void> prepare_to_follow(const Layout& layout, const std::string& file) {
     HOLDFAST_TRY(const std::string content, read_text_file(file, duties::kSettingsSourceBytesMax));
     HOLDFAST_TRY(make_folder_at(layout.data_of("primary"), Access::kPrivate));
     HOLDFAST_TRY(write_private_file(duties::last_good_path(layout.data_of("primary").string(), file), content));
+    return allow_instances_to_read(layout, "fee-recipient-file", file);
+}
+
+Result<void> allow_instances_to_read(const Layout& layout, const std::string& option, const std::string& file) {
     const std::string drop_in = render_drop_in(file);
     if (!layout.is_system() || drop_in.empty()) return success();
     // A temporary standby on this machine runs in the secondary's unit.
     for (const char* unit : {"holdfast-primary.service.d", "holdfast-secondary.service.d"}) {
-        const std::filesystem::path target = layout.root / "etc/systemd/system" / unit / "fee-recipient-file.conf";
+        const std::filesystem::path target = layout.root / "etc/systemd/system" / unit / (option + ".conf");
         HOLDFAST_TRY(make_folder_at(target.parent_path(), Access::kPublic));
         HOLDFAST_TRY(const bool is_new, write_new_file(target, drop_in, Access::kPublic));
         std::printf("%s %s\n", is_new ? "Wrote" : "Found", target.c_str());

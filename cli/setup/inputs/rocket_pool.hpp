@@ -20,5 +20,7 @@ namespace holdfast::cli {
 
 // Gives this machine's primary access to `file`, and stores an initial copy as a fallback.
 [[nodiscard]] Result<void> prepare_to_follow(const Layout& layout, const std::string& file);
+// Writes the drop-in for the file of that option, if the units need one.
+[[nodiscard]] Result<void> allow_instances_to_read(const Layout& layout, const std::string& option, const std::string& file);
 
 }  // namespace holdfast::cli

@@ -4,6 +4,7 @@
 //   NAME/keystores/, NAME/keystores-password.txt, NAME/history.json    only for a machine with an instance
 //   NAME/instance.toml, NAME/files/    further options of the instance, and the files that they name
 //   NAME/first.toml            only for the second protector of a growing cluster: the cluster that it starts in
+// A replacement has the further files of maintenance/replacement_state.hpp.
 #pragma once
 
 #include <filesystem>

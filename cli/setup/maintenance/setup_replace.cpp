@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <set>
 #include <variant>
 
 #include "cli/ask.hpp"
@@ -15,11 +16,15 @@
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/machine/machine_lock.hpp"
 #include "cli/setup/maintenance/machine_address.hpp"
+#include "cli/setup/maintenance/pending_replacement.hpp"
+#include "cli/setup/maintenance/replacement_cancel.hpp"
 #include "cli/setup/maintenance/replacement_keys.hpp"
+#include "cli/setup/maintenance/replacement_state.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/remote/ssh_growth.hpp"
 #include "cli/setup/setup_commands.hpp"
+#include "cli/unfinished_setup.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
 #include "shared/net/url.hpp"
@@ -53,9 +58,10 @@ struct ReplaceOptions {
     std::string folder;
     std::string address;
     SshOptions ssh;
+    bool cancel{false};
 };
 
-// What the new machine keeps from an interrupted `setup replace --ssh`.
+// What the new machine keeps from an interrupted installation.
 struct InstalledParts {
     bool certificates{false};
     bool pairing_key{false};
@@ -63,9 +69,10 @@ struct InstalledParts {
 
 // These depend on the machine, so the survivor's values may be wrong for the new one.
 std::string describe_not_inherited(const LocalInstance& survivor, const SetupBundle& bundle, bool over_ssh) {
-    constexpr std::array<std::string_view, 11> kWrittenBySetup{
-        "beacon-nodes",   "keystores",      "cluster",          "data-dir",  "primary",      "fee-recipient",
-        "control-listen", "control-socket", "expect-secondary", "passwords", "password-file"};
+    constexpr std::array<std::string_view, 13> kWrittenBySetup{
+        "beacon-nodes",  "keystores",         "cluster",           "data-dir",         "primary",
+        "fee-recipient", "control-listen",    "control-socket",    "expect-secondary", "passwords",
+        "password-file", "proposer-settings", "fee-recipient-file"};
     std::string text =
         "\nThe new " + bundle.plan.instance + " does NOT inherit these settings of the " + survivor.part + ":\n  beacon-nodes:";
     for (const std::string& url : option_list(survivor.options, "beacon-nodes")) text += " " + net::origin(url);
@@ -132,9 +139,11 @@ std::string describe_old_machine(const SetupBundle& bundle) {
            "See \"Replace a machine\" in docs/operate/recovery.md.\n";
 }
 
+// The record lists a key before anything that holds it exists, and the old certificates before they are overwritten.
 Result<void> pack_replacement(const Layout& layout, const ClusterFolder& folder, const protection::Cluster& cluster,
-                              const LocalInstance& survivor, SetupBundle bundle, InstalledParts installed = {}) {
-    HOLDFAST_TRY(folder.write_cluster(cluster));
+                              const LocalInstance& survivor, SetupBundle bundle, PendingReplacement& pending,
+                              InstalledParts installed) {
+    const std::string& protector = bundle.plan.protector;
     signing::KeystoreLoad keys;
     const keymanager::PairingKey pairing_key = keymanager::PairingKey::generate();
     if (!bundle.plan.instance.empty()) {
@@ -143,16 +152,29 @@ Result<void> pack_replacement(const Layout& layout, const ClusterFolder& folder,
             bundle.plan.primary = https_url(primary_host, net::port_of("https://" + bundle.plan.control_listen));
         HOLDFAST_TRY(keys, open_folder_keys(survivor.options));
         bundle.keys = &keys;
+        if (!installed.pairing_key) bundle.pairing_key = &pairing_key;
     }
-    if (!bundle.plan.instance.empty() && !installed.pairing_key) {
-        // The new instance gets the added keys and the stored settings through key sync.
-        bundle.pairing_key = &pairing_key;
+    if (bundle.pairing_key != nullptr) pending.pairing_keys.insert(pending.pairing_keys.begin(), pairing_key.public_key());
+    HOLDFAST_TRY(pending.save(layout, protector));
+    HOLDFAST_TRY(folder.write_cluster(cluster));
+    if (bundle.pairing_key != nullptr) {
+        // The new instance gets the added keys and the later settings through key sync.
         const fs::path store = fs::path{option_text(survivor.options, "data-dir")} / keymanager::kStoreFolder;
-        HOLDFAST_TRY(keymanager::approve_pairing_key(store, pairing_key.public_key()));
+        HOLDFAST_TRY(keymanager::write_pairing_approvals(store, pending.pairing_keys));
     }
-    HOLDFAST_TRY(installed.certificates
-                     ? folder.refresh(bundle.plan.protector)
-                     : issue_replacements(folder, certificates_in_use(layout, cluster, survivor.part), bundle));
+    if (installed.certificates) {
+        HOLDFAST_TRY(folder.refresh(protector));
+    } else {
+        net::PeerCertificates known = certificates_in_use(layout, cluster, survivor.part);
+        for (const std::string& certificate : pending.abandoned) known.merge(certificate);
+        for (const std::string& certificate : pending.certificates) known.merge(certificate);
+        HOLDFAST_TRY(issue_replacements(folder, known, bundle));
+        for (const std::string& who : {protector, bundle.plan.instance}) {
+            if (who.empty()) continue;
+            HOLDFAST_TRY(pending.certificates.emplace_back(), folder.issued(who));
+        }
+        HOLDFAST_TRY(pending.save(layout, protector));
+    }
     const std::string name = bundle.name() + ".tar.gz";
     std::error_code ignored;
     fs::remove(layout.archives() / name, ignored);
@@ -177,12 +199,26 @@ std::string describe_address_steps(const protection::Cluster& cluster, const Set
     return text;
 }
 
-Result<void> check_machine_is_gone(const ProtectorClusterView& view, const std::string& protector) {
+// `machine`: as this machine's cluster file has it.
+Result<bool> protector_responds(ProtectorClusterView view, const SetupBundle& machine, const std::string& host) {
+    HOLDFAST_TRY(const protection::Cluster cluster, with_address(view.cluster(), machine, host));
+    view.use_addresses_of(cluster);
     const std::vector<ProtectorProbe> members = view.query();
-    if (!std::ranges::find(members, protector, &ProtectorProbe::member)->answer) return success();
-    return failure(ErrorCode::kRefused,
-                   "the protector at " + net::host_of(view.cluster().member(protector)->url) +
-                       " still responds. Shut that machine down for good first, or run `holdfast setup rejoin` on it");
+    return std::ranges::find(members, machine.plan.protector, &ProtectorProbe::member)->answer.has_value();
+}
+
+// The old machine may have come back since an earlier run stored the new address.
+Result<void> check_machine_is_gone(const ProtectorClusterView& view, const SetupBundle& machine,
+                                   const PendingReplacement& pending, const Layout& layout) {
+    for (const std::string& host : std::set{pending.old_address, machine.host}) {
+        HOLDFAST_TRY(const bool responds, protector_responds(view, machine, host));
+        if (!responds) continue;
+        const std::string cancel = setup_command(layout, "replace " + machine.name() + " --cancel");
+        return failure(ErrorCode::kRefused,
+                       "the protector at " + host + " still responds. Shut that machine down for good first, or " +
+                           (pending.certificates.empty() ? "run `holdfast setup rejoin` on it" : "keep it with " + cancel));
+    }
+    return success();
 }
 
 // The secondary opens the connection for key sync, which the new primary needs before it may take duty.
@@ -195,83 +231,185 @@ Result<void> follow_moved_primary(const ReplaceOptions& options, const protectio
     return restart_instance(layout, services, kSecondInstance, std::chrono::hours{1});
 }
 
-// `marker` holds the certificate that the latest unfinished run has sent, which tells the new machine from the old one.
-Result<InstalledParts> find_installed_parts(const RemoteMachine& machine, const fs::path& marker) {
+// The certificates of this replacement's archives tell the new machine from the old one.
+Result<InstalledParts> find_installed_parts(const RemoteMachine& machine, std::vector<std::string> sent) {
     const std::optional<std::string> certificate = machine.reported("has-protector");
     if (!certificate) return InstalledParts{};
-    Result<std::string> sent = read_file(marker.string(), 2 * certificate->size());
-    if (sent) std::erase(sent.value(), '\n');
-    if (sent && sent.value() == *certificate) return InstalledParts{true, machine.reported("has-instance").has_value()};
+    for (std::string& one : sent) {
+        std::erase(one, '\n');
+        if (one == *certificate) return InstalledParts{true, machine.reported("has-instance").has_value()};
+    }
     return failure(
         ErrorCode::kRefused,
         "that machine is already installed as the " + machine.name() +
             ", so nothing was changed. Check the destination; after a lost database, run `holdfast setup rejoin` there");
 }
 
-Result<void> replace_over_ssh(const ReplaceOptions& options, const ClusterFolder& backup, const fs::path& copy,
-                              const protection::Cluster& cluster, const LocalInstance& survivor, const SetupBundle& bundle) {
+// One run of the command, which continues an unfinished replacement of that machine if there is one.
+class Replacement {
+public:
+    Replacement(ReplaceOptions options, LocalInstance survivor, ProtectorClusterView view, SetupBundle machine, fs::path copy)
+        : options_{std::move(options)},
+          layout_{options_.target.layout()},
+          survivor_{std::move(survivor)},
+          view_{std::move(view)},
+          machine_{std::move(machine)},
+          copy_{std::move(copy)} {}
+
+    // Returns the text to print.
+    Result<std::string> run() {
+        HOLDFAST_TRY(resume());
+        HOLDFAST_TRY(check_backup(layout_, backup(), view_.cluster()));
+        bundle_.host = options_.address.empty() ? machine_.host : options_.address;
+        HOLDFAST_TRY(cluster_, with_address(view_.cluster(), machine_, bundle_.host));
+        std::string advice = describe_old_machine(bundle_);
+        if (!bundle_.plan.instance.empty()) {
+            HOLDFAST_TRY(plan_instance(survivor_, bundle_));
+            HOLDFAST_TRY(const std::string followed, add_replacement_state(survivor_, bundle_));
+            advice += describe_not_inherited(survivor_, bundle_, options_.ssh.enabled) + followed;
+        }
+        if (!options_.address.empty()) advice += describe_address_steps(cluster_, bundle_);
+        if (!pending_.has_begun()) begin();
+        pending_.address = options_.address;
+        pending_.folder = options_.folder.empty() ? "" : fs::absolute(options_.folder).string();
+        pending_.ssh = options_.ssh;
+        if (options_.ssh.enabled) {
+            HOLDFAST_TRY(install_over_ssh());
+            return "\nThe new " + bundle_.name() + " is installed, and the old one must never run again.\n" + advice;
+        }
+        HOLDFAST_TRY(write_archive());
+        return bundle_table(layout_.archives(), {bundle_}) + "\n" +
+               copy_commands(layout_.archives(), {bundle_}, ::geteuid() == 0) + "\nThe new machine needs the address " +
+               bundle_.host + ", and the old one must never run again. Delete the archive afterwards.\n" + advice;
+    }
+
+private:
+    ReplaceOptions options_;
+    Layout layout_;
+    LocalInstance survivor_;
+    ProtectorClusterView view_;
+    SetupBundle machine_;  // as in this machine's cluster file
+    fs::path copy_;
+    SetupBundle bundle_{machine_};
+    protection::Cluster cluster_;  // with the new address
+    PendingReplacement pending_;
+    bool new_machine_has_connected_{false};  // at the address that this run uses
+
+    [[nodiscard]] ClusterFolder backup() const {
+        return ClusterFolder{options_.folder.empty() ? layout_.cluster_folder() : fs::path{options_.folder}};
+    }
+    // Where release 8e54cabd kept the certificate of an unfinished run with --ssh.
+    [[nodiscard]] fs::path earlier_marker() const {
+        return layout_.settings() / ("ssh-replace-" + machine_.plan.protector + ".pending");
+    }
+
+    // The options that this run omits are those of the earlier one.
+    Result<void> resume() {
+        HOLDFAST_TRY(pending_, PendingReplacement::load(layout_, machine_.plan.protector));
+        if (!pending_.has_begun()) return success();
+        const ReplacementProgress progress = find_progress(layout_, view_.cluster(), survivor_.part, machine_, pending_);
+        if (progress.is_finished()) {
+            pending_ = {.abandoned = pending_.abandoned};
+            return success();
+        }
+        if (options_.address.empty()) options_.address = pending_.address;
+        if (options_.folder.empty()) options_.folder = pending_.folder;
+        if (options_.ssh.enabled && options_.ssh.destinations.empty() && options_.address == pending_.address)
+            options_.ssh.destinations = pending_.ssh.destinations;
+        if (options_.ssh.enabled && options_.ssh.beacon_nodes.empty()) {
+            options_.ssh.beacon_nodes = pending_.ssh.beacon_nodes;
+            if (options_.ssh.threshold == 0) options_.ssh.threshold = pending_.ssh.threshold;
+        }
+        new_machine_has_connected_ = progress.has_connected && options_.address == pending_.address;
+        print_line("Continuing the unfinished replacement of the " + machine_.name());
+        return success();
+    }
+
+    void begin() {
+        const auto issued = [this](const std::string& name) {
+            const Result<std::string> certificate = backup().issued(name);
+            return certificate ? certificate.value() : std::string{};
+        };
+        pending_.old_address = machine_.host;
+        pending_.old_protector_certificate = issued(machine_.plan.protector);
+        pending_.old_instance_certificate = issued(machine_.plan.instance);
+    }
+
+    Result<void> write_archive() {
+        // A new machine whose protector runs needs only the rest, and keeps its certificates.
+        HOLDFAST_TRY(const bool joined,
+                     new_machine_has_connected_ ? protector_responds(view_, machine_, bundle_.host) : Result<bool>{false});
+        if (!joined) {
+            HOLDFAST_TRY(check_machine_is_gone(view_, machine_, pending_, layout_));
+        }
+        HOLDFAST_TRY(const ClusterFolder folder, writable_folder(backup(), copy_));
+        HOLDFAST_TRY(pack_replacement(layout_, folder, cluster_, survivor_, bundle_, pending_, {.certificates = joined}));
+        return joined ? success() : follow_moved_primary(options_, cluster_, bundle_);
+    }
+
+    Result<void> install_over_ssh() {
+        const std::string& protector = machine_.plan.protector;
+        SshDelivery delivery{options_.ssh, layout_, cluster_};
+        HOLDFAST_TRY(delivery.connect({bundle_}, Prompter{!options_.target.yes}));
+        std::vector<std::string> sent = pending_.certificates;
+        if (const Result<std::string> earlier = read_file(earlier_marker().string(), SIZE_MAX)) sent.push_back(earlier.value());
+        HOLDFAST_TRY(const InstalledParts installed, find_installed_parts(delivery.machines().front(), sent));
+        if (installed.certificates) {
+            pending_.certificates = sent;
+        } else {
+            HOLDFAST_TRY(check_machine_is_gone(view_, machine_, pending_, layout_));
+        }
+        std::error_code ignored;
+        const auto pack = [&]() -> Result<void> {
+            HOLDFAST_TRY(const ClusterFolder folder, writable_folder(backup(), copy_));
+            HOLDFAST_TRY(pack_replacement(layout_, folder, cluster_, survivor_, bundle_, pending_, installed));
+            fs::remove(folder.path() / "archives" / (bundle_.name() + ".tar.gz"), ignored);
+            fs::remove_all(copy_, ignored);
+            return success();
+        };
+        HOLDFAST_TRY(delivery.load_archives(layout_.archives(), pack));
+        if (!installed.certificates) {
+            HOLDFAST_TRY(follow_moved_primary(options_, cluster_, bundle_));
+        }
+        view_.use_addresses_of(cluster_);
+        const auto wait_for_protector = [&] { return view_.wait_until_available(1, std::chrono::hours{24}, protector); };
+        HOLDFAST_TRY(delivery.install({survivor_.part, wait_for_protector, [] { return 1; }, [] { return true; }}));
+        fs::remove(earlier_marker(), ignored);
+        pending_.ssh = {};
+        return pending_.save(layout_, protector);
+    }
+};
+
+// Returns whether anything has changed.
+Result<bool> replace_or_cancel(const ReplaceOptions& options, const std::string& name) {
     const Layout layout = options.target.layout();
-    const std::string& protector = bundle.plan.protector;
-    const fs::path marker = layout.settings() / ("ssh-replace-" + protector + ".pending");
+    HOLDFAST_TRY(LocalInstance survivor, LocalInstance::find(layout.settings()));
     HOLDFAST_TRY(const auto lock, MachineLock::take(layout));
-    HOLDFAST_TRY(ProtectorClusterView view, ProtectorClusterView::open(layout, layout.cluster_file(), survivor.part));
-    SshDelivery delivery{options.ssh, layout, cluster};
-    HOLDFAST_TRY(delivery.connect({bundle}, Prompter{!options.target.yes}));
-    HOLDFAST_TRY(const InstalledParts installed, find_installed_parts(delivery.machines().front(), marker));
-    if (!installed.certificates) {
-        HOLDFAST_TRY(check_machine_is_gone(view, protector));
-    }
+    const fs::path copy = layout.settings() / ".cluster-copy";
     std::error_code ignored;
-    const auto pack = [&]() -> Result<void> {
-        HOLDFAST_TRY(const ClusterFolder folder, writable_folder(backup, copy));
-        HOLDFAST_TRY(pack_replacement(layout, folder, cluster, survivor, bundle, installed));
-        HOLDFAST_TRY(const std::string certificate, folder.issued(protector));
-        fs::remove(folder.path() / "archives" / (bundle.name() + ".tar.gz"), ignored);
-        fs::remove_all(copy, ignored);
-        return installed.certificates ? success() : write_private_file(marker.string(), certificate);
-    };
-    HOLDFAST_TRY(delivery.load_archives(layout.archives(), pack));
-    if (!installed.certificates) {
-        HOLDFAST_TRY(follow_moved_primary(options, cluster, bundle));
+    fs::remove_all(copy, ignored);
+    if (options.cancel) return cancel_replacement(options.target, name, options.folder);
+    HOLDFAST_TRY(ProtectorClusterView view, ProtectorClusterView::open(layout, layout.cluster_file(), survivor.part));
+    if (view.cluster().members.size() < 3) {
+        return failure(ErrorCode::kRefused, "this machine is not part of a pair; `holdfast setup grow` makes it one");
     }
-    view.use_addresses_of(cluster);
-    const auto wait_for_protector = [&] { return view.wait_until_available(1, std::chrono::hours{24}, protector); };
-    HOLDFAST_TRY(delivery.install({survivor.part, wait_for_protector, [] { return 1; }, [] { return true; }}));
-    fs::remove(marker, ignored);
-    return success();
+    HOLDFAST_TRY(SetupBundle machine, find_machine(view.cluster(), name));
+    const Result<std::string> made = Replacement{options, std::move(survivor), std::move(view), std::move(machine), copy}.run();
+    fs::remove_all(copy, ignored);
+    if (!made) return made.error();
+    print_text(made.value());
+    return true;
 }
 
-Result<std::string> make_replacement(const ReplaceOptions& options, const std::string& name, const fs::path& copy) {
+// Without MACHINE, the command continues the only unfinished replacement as it was begun.
+std::optional<std::string> find_machine_to_continue(ReplaceOptions& options) {
     const Layout layout = options.target.layout();
-    const ClusterFolder backup{options.folder.empty() ? layout.cluster_folder() : fs::path{options.folder}};
-    HOLDFAST_TRY(const LocalInstance survivor, LocalInstance::find(layout.settings()));
-    HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout, layout.cluster_file(), survivor.part));
-    HOLDFAST_TRY(check_backup(layout, backup, view.cluster()));
-    HOLDFAST_TRY(SetupBundle bundle, find_machine(view.cluster(), name));
-    protection::Cluster cluster = view.cluster();
-    const bool moves = !options.address.empty();
-    if (moves) {
-        HOLDFAST_TRY(cluster, with_address(cluster, bundle, options.address));
-        bundle.host = options.address;
-    }
-    if (!bundle.plan.instance.empty()) {
-        HOLDFAST_TRY(plan_instance(survivor, bundle));
-    }
-    const std::string advice =
-        describe_old_machine(bundle) +
-        (bundle.plan.instance.empty() ? "" : describe_not_inherited(survivor, bundle, options.ssh.enabled)) +
-        (moves ? describe_address_steps(cluster, bundle) : "");
-    if (options.ssh.enabled) {
-        HOLDFAST_TRY(replace_over_ssh(options, backup, copy, cluster, survivor, bundle));
-        return "\nThe new " + bundle.name() + " is installed, and the old one must never run again.\n" + advice;
-    }
-    HOLDFAST_TRY(check_machine_is_gone(view, bundle.plan.protector));
-    HOLDFAST_TRY(const ClusterFolder folder, writable_folder(backup, copy));
-    HOLDFAST_TRY(pack_replacement(layout, folder, cluster, survivor, bundle));
-    HOLDFAST_TRY(follow_moved_primary(options, cluster, bundle));
-    return bundle_table(layout.archives(), {bundle}) + "\n" + copy_commands(layout.archives(), {bundle}, ::geteuid() == 0) +
-           "\nThe new machine needs the address " + bundle.host +
-           ", and the old one must never run again. Delete the archive afterwards.\n" + advice;
+    const std::vector<std::string> names = find_unfinished_replacements(layout);
+    const Result<protection::Cluster> cluster = read_cluster_file(layout.cluster_file());
+    if (names.size() != 1 || !cluster) return std::nullopt;
+    const auto pending = PendingReplacement::load(layout, find_machine(cluster.value(), names.front()).value().plan.protector);
+    if (pending && pending.value().ssh.enabled) options.ssh.enabled = true;
+    return names.front();
 }
 
 // All machines of the growth need their archives again.
@@ -297,6 +435,10 @@ std::optional<int> replace_during_growth(const ReplaceOptions& options, const st
     Services services{layout, options.target.how()};
     Growth growth{layout, services};
     if (!growth.has_begun()) return std::nullopt;
+    if (options.cancel) {
+        return fail(kReplaceProgram,
+                    "this machine is growing into a pair; to cancel that, run " + setup_command(layout, "grow --cancel"));
+    }
     if (services.starting() == StartMethod::kPrint)
         return complain(kReplaceProgram, {"start: growing restarts the services, which needs systemd or --start background"});
     const auto lock = MachineLock::take(layout);
@@ -327,7 +469,8 @@ int run_setup_replace(const Words& words) {
     OptionSet set{
         kReplaceProgram, "create the archive for a new machine that replaces a lost one",
         "Examples:\n  sudo holdfast setup replace witness --ssh\n  sudo holdfast setup replace primary --dir /mnt/usb/cluster\n"
-        "\nMACHINE is primary, secondary, witness or a protector's name. Run it on the machine of a surviving instance.\n"};
+        "\nMACHINE is primary, secondary, witness or a protector's name. Run it on the machine of a surviving instance.\n"
+        "After an interruption, run it again there: without MACHINE and options, it continues as it was begun.\n"};
     set.text({.name = "dir",
               .value = "DIR",
               .help = "cluster folder, which has the certificate authority",
@@ -337,22 +480,24 @@ int run_setup_replace(const Words& words) {
         {.name = "address", .value = "HOST", .help = "address or name of the new machine", .standard = "that of the lost one"},
         options.address);
     options.ssh.declare(set, "beacon-nodes");
+    set.toggle({.name = "cancel", .help = "end an unfinished replacement, and delete its archive", .in_file = false},
+               options.cancel);
     options.target.declare_for_change(set);
     Words operands;
-    const Form form{.program = kReplaceProgram,
-                    .repeatable = {"ssh-to", "beacon-nodes"},
-                    .operands = "one MACHINE",
-                    .operands_min = 1,
-                    .operands_max = 1};
+    const Form form{
+        .program = kReplaceProgram, .repeatable = {"ssh-to", "beacon-nodes"}, .operands = "one MACHINE", .operands_max = 1};
     if (const auto code = read_words(set, form, words, operands)) return *code;
-    if (const auto code = replace_during_growth(options, operands.front())) return *code;
-    const fs::path copy = options.target.layout().settings() / ".cluster-copy";
-    fs::remove_all(copy);
-    const Result<std::string> made = make_replacement(options, operands.front(), copy);
-    fs::remove_all(copy);
-    if (!made) return fail(kReplaceProgram, made.error().message);
-    std::fputs(made.value().c_str(), stdout);
-    print_result(true);
+    if (options.cancel && (options.ssh.enabled || !options.address.empty()))
+        return complain(kReplaceProgram, {"cancel: cannot be combined with --ssh or --address"});
+    const std::optional<std::string> name = operands.empty() ? find_machine_to_continue(options) : operands.front();
+    if (!name) {
+        return complain(kReplaceProgram, {"give one MACHINE: primary, secondary or witness. An unfinished replacement "
+                                          "continues without it only on the machine where it began"});
+    }
+    if (const auto code = replace_during_growth(options, *name)) return *code;
+    const Result<bool> changed = replace_or_cancel(options, *name);
+    if (!changed) return fail(kReplaceProgram, changed.error().message);
+    print_result(changed.value());
     return kExitDone;
 }
 

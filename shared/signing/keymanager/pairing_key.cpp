@@ -7,8 +7,10 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <optional>
 #include <span>
+#include <sstream>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -122,26 +124,38 @@ Result<std::string> parse_pairing_key(std::string_view text) {
     return text_of_point(point);
 }
 
-// The operator may be root, so the file is made readable for the instance's user. The store itself is private.
 Result<void> approve_pairing_key(const std::filesystem::path& store, const std::string& key) {
-    namespace fs = std::filesystem;
-    const fs::path file = store / kApprovalFile;
+    return write_pairing_approvals(store, {key});
+}
+
+// The operator may be root, so the file is readable for the instance's user. The store itself is private.
+Result<void> write_pairing_approvals(const std::filesystem::path& store, std::vector<std::string> keys) {
+    constexpr std::size_t kKeysMax = 14;  // as many as fit into kPairingFileBytesMax
+    const std::filesystem::path file = store / kApprovalFile;
     std::error_code error;
-    fs::remove(store / kInvitedKeyFile, error);
-    HOLDFAST_TRY(write_private_file(file.string(), key + "\n"));
-    fs::permissions(file, fs::perms::group_read | fs::perms::others_read, fs::perm_options::add, error);
-    if (error) return failure(ErrorCode::kIo, "cannot make " + file.string() + " readable: " + error.message());
-    return success();
+    std::filesystem::remove(store / kInvitedKeyFile, error);
+    if (keys.empty()) {
+        std::filesystem::remove(file, error);
+        if (error) return failure(ErrorCode::kIo, "cannot remove " + file.string() + ": " + error.message());
+        return success();
+    }
+    keys.resize(std::min(keys.size(), kKeysMax));
+    std::string text;
+    for (const std::string& key : keys) text.append(key).push_back('\n');
+    return write_file(file.string(), text, {0644});
 }
 
-std::string approved_pairing_key(const std::filesystem::path& store) {
+std::vector<std::string> approved_pairing_keys(const std::filesystem::path& store) {
     const Result<std::string> text = read_file((store / kApprovalFile).string(), kPairingFileBytesMax);
-    return text ? std::string{first_line(text.value())} : std::string{};
+    std::istringstream lines{text ? text.value() : ""};
+    return {std::istream_iterator<std::string>{lines}, std::istream_iterator<std::string>{}};
 }
 
-void remove_pairing_approval(const std::filesystem::path& store) {
-    std::error_code ignored;
-    for (const char* name : {kInvitedKeyFile, kApprovalFile}) std::filesystem::remove(store / name, ignored);
+void end_pairing_approval(const std::filesystem::path& store, const std::string& key) {
+    std::vector<std::string> keys = approved_pairing_keys(store);
+    const auto used = std::ranges::find(keys, key);
+    keys.erase(used == keys.end() ? keys.begin() : used, keys.end());
+    static_cast<void>(write_pairing_approvals(store, std::move(keys)));
 }
 
 }  // namespace holdfast::keymanager

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "shared/base/result.hpp"
 #include "shared/ethereum/secret_key.hpp"
@@ -43,8 +44,11 @@ private:
 
 // The public key that the operator has approved as the next partner's. The instance removes the approval when it has paired.
 [[nodiscard]] Result<void> approve_pairing_key(const std::filesystem::path& store, const std::string& key);
-// Empty if there is none.
-[[nodiscard]] std::string approved_pairing_key(const std::filesystem::path& store);
-void remove_pairing_approval(const std::filesystem::path& store);
+// Several keys, the newest first: any archive of a repeated `holdfast setup replace` may be the one that is installed. Earlier
+// versions read only the first.
+[[nodiscard]] Result<void> write_pairing_approvals(const std::filesystem::path& store, std::vector<std::string> keys);
+[[nodiscard]] std::vector<std::string> approved_pairing_keys(const std::filesystem::path& store);
+// After a pairing with `key`, only the keys that were approved after it stay approved.
+void end_pairing_approval(const std::filesystem::path& store, const std::string& key);
 
 }  // namespace holdfast::keymanager

@@ -1,6 +1,7 @@
 # The programs on the simulated chain, each machine in a folder.
 foreach(name absence unsafe_address
         reboot fee_recipients ssh links one_validator stages notified hidden_faults reinstallation alarms fee_notifications problems
+        interrupted_replacement
         lasting_faults one pair grow interrupted_growth grown_split removal other_clients sources witness routine intent interruption interrupted_clusters corrections reports diagnosis replaced)
     holdfast_python_test(setup_${name} MODULE ${name}_test LABELS process cli TIMEOUT 900)
 endforeach()

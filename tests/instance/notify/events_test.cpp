@@ -172,7 +172,7 @@ TEST_F(NotableEventsTest, ADeadMachineIsOneMessage_AndItsAllClearWaitsForItsNode
     EXPECT_EQ(sent(1000), "secondary warning takeover");
     EXPECT_EQ(text,
               "The validators are working: the secondary has taken over. The primary's machine does not respond. Check its "
-              "power and its network connection.");
+              "power and its network connection. If you are replacing it, continue with `sudo holdfast setup replace`.");
     primary.runs = true;
     set_protector(0, true);
     stop_node(primary.status);
