@@ -133,6 +133,8 @@ int run_check(const Words& words) {
     const Layout layout = target.layout();
     const std::vector<std::string> parts = parts_here(layout);
     if (parts.empty()) {
+        if (const std::string advice = how_to_finish_installation(layout); !advice.empty())
+            return fail(kCheckProgram, "the installation of this machine is unfinished: " + advice);
         return fail(kCheckProgram, "neither a protector nor an instance is set up in " + layout.settings().string() +
                                        "; run `holdfast setup` first");
     }
