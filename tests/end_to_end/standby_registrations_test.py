@@ -65,7 +65,8 @@ class StandbyRegistrations(RigTest):
 
     def test_not_while_the_primary_is_unreachable(self) -> None:
         self.start_secondary()
-        for self.cut, expected in ((False, self.validators), (True, 0), (False, self.validators)):
+        for cut, expected in ((False, self.validators), (True, 0), (False, self.validators)):
+            self.cut = cut
             self.assertEqual(self.registered_in_two_epochs(), expected, f"cut: {self.cut}")
         self.assertTrue(self.primary.active())
 

@@ -153,7 +153,13 @@ class ReplacementTest(InterruptionTest):
 
     def interrupted(self, name: str, words: list[object], after: int, fault: int) -> bool:
         machine = self.machines[name]
-        return bool(self.run_command(Attempt(self.on(name, *words), lambda: None, machine=machine), after, fault)[2])
+        reached = self.run_command(Attempt(self.on(name, *words), lambda: None, machine=machine), after, fault)[2]
+        clock.sleep(1)
+        # Unlike systemd, `--start background` loses track of a program whose process id it could not write.
+        for process, child in list(self.run_.children.running.items()):
+            if child.program.args[-1].startswith(machine.settings("")) and process not in machine.pids().values():
+                machine.send_signal(process, signal.SIGKILL)
+        return bool(reached)
 
     def each_write(self, attempt: Callable[[int, int], bool]) -> None:
         """`attempt` returns whether the command has so many writes."""
@@ -218,7 +224,7 @@ class AWeekLater(ReplacementTest):
         self.install_archive()
 
     def resume_installation(self) -> None:
-        if words := self.advice(self.lost, "repeat"):
+        if words := self.advice(self.lost, "resume it with"):
             self.run_as_printed(words)
         else:
             machine = self.machines[self.lost]

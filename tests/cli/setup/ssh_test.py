@@ -198,7 +198,8 @@ class Ssh(SetupTest):
         hold.unlink()
         self.assertIn("continue with `holdfast setup replace secondary --ssh", self.first.check(code=1))
         self.assertIn("has joined", self.first.holdfast("setup", "replace", "--cancel", code=1))
-        self.assertIn("The new secondary is installed", run_program(self.argv("replace")[:-1], TIMEOUT, check=True).stdout)
+        repeated = [word for word in self.argv("replace") if word != "--ssh"]
+        self.assertIn("The new secondary is installed", run_program(repeated, TIMEOUT, check=True).stdout)
         self.assertEqual(replacement.read("p2.pem"), self.first.read("cluster/p2/p2.pem"))
         self.assertIn("3 of 3 protectors are available", replacement.check(code=None))
         self.assertEqual(self.archives(), [])
