@@ -59,7 +59,7 @@ std::string next_replacement_step(const Layout& layout, const UnfinishedReplacem
                " here, and then on the remaining machine";
     }
     const std::string command = "replace " + one.name;
-    const std::string resume = "continue with " + setup_command(layout, command + (one.pending.ssh.enabled ? " --ssh" : ""));
+    std::string resume = "continue with " + setup_command(layout, command + (one.pending.ssh.enabled ? " --ssh" : ""));
     if (one.progress.has_connected) return resume;
     return resume + ", or cancel it with " + setup_command(layout, command + " --cancel");
 }
