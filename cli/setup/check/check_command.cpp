@@ -13,6 +13,7 @@
 #include "cli/setup/links/link_reports.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/machine/machine_lock.hpp"
+#include "cli/setup/maintenance/pending_replacement.hpp"
 #include "cli/setup/setup_commands.hpp"
 #include "cli/shell_word.hpp"
 #include "cli/unfinished_setup.hpp"
@@ -135,10 +136,13 @@ int run_check(const Words& words) {
     const Layout layout = target.layout();
     const std::vector<std::string> parts = parts_here(layout);
     if (parts.empty()) {
+        if (const std::string advice = how_to_finish_installation(layout); !advice.empty())
+            return fail(kCheckProgram, "the installation of this machine is unfinished: " + advice);
         return fail(kCheckProgram, "neither a protector nor an instance is set up in " + layout.settings().string() +
                                        "; run `holdfast setup` first");
     }
     Findings findings;
+    check_replacements(layout, findings);
     check_machine(layout, parts, target.how(), test_notifications, findings);
     print_text(verdict_text(layout, parts) + findings.text());
     return findings.failure_count() == 0 ? kExitDone : kExitFailed;

@@ -216,7 +216,7 @@ class AWeekLater(GrowthTest):
     resumed = list(STEPS) if EVERY_WRITE else [*random.Random(SEED).sample(list(STEPS)[1:-1], 1), list(STEPS)[-1]]
     cancelled = CANCELLABLE_STEPS if EVERY_WRITE else random.Random(SEED).sample(CANCELLABLE_STEPS[1:], 1)
     validators = KEYS_PER_SITE * (1 + len(resumed) + len(cancelled))
-    sim_options = ("--others", max(64, 3 * validators))  # enough to finalize
+    sim_options = ("--others", max(64, 3 * validators), "--json")  # enough to finalize, and no line for each epoch
 
     def interrupt_at(self, step: str) -> Site:
         site = next(self.sites)
