@@ -66,7 +66,7 @@ TEST_F(DoppelgangerAbsenceTest, NoAbsenceIsReportedWhileOtherKeysSign) {
 TEST_F(DoppelgangerAbsenceTest, AbsenceIsReportedOnlyWhenTheNodesHaveReturned) {
     begin_on_duty();
     set_nodes_down(true);
-    follow_to(45 * 8);
+    follow_to(45UL * 8);
     EXPECT_FALSE(watch->check().problem);
     set_nodes_down(false);
     follow_to((45 * 8) + 3);
@@ -77,7 +77,7 @@ TEST_F(DoppelgangerAbsenceTest, RecentBlocksStillRevealTheOtherClientAfterALongA
     quorum.proved[Epoch{7}] = keys();
     put_attestation(39, 2);
     begin_in(40);
-    follow_to(44 * 8);
+    follow_to(44UL * 8);
     EXPECT_TRUE(halts->halts_installation());
 }
 
@@ -132,7 +132,7 @@ TEST_F(DoppelgangerAbsenceTest, StoredClearanceExpiresLikeARecord) {
 
 TEST_F(DoppelgangerAbsenceTest, RestartDuringTheFirstWaitRepeatsIt) {
     begin();
-    follow_to(12 * 8);
+    follow_to(12UL * 8);
     begin_in(12);
     expect_cleared_after(14);
 }
