@@ -1,5 +1,4 @@
 """Both machines of an installed pair with one validator give the same headline, cause and machine, in plain words."""
-import contextlib
 import dataclasses
 import html
 import re
@@ -158,8 +157,8 @@ class Faults(Diagnosis):
         actions = set()
         for _ in range(100):
             clock.sleep(0.05)
-            with contextlib.suppress(http_json.HttpError):
-                actions.add(self.get("primary", "/status")["verdict"]["action"])
+            if status := self.get("primary", "/status"):
+                actions.add(status["verdict"]["action"])
         self.assertEqual(actions, {""})
         clock.sleep(12)
         self.inject(FAULTS[1])

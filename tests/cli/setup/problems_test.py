@@ -5,7 +5,8 @@ import signal
 from collections.abc import Sequence
 
 from harness import clock, http_json
-from harness.cluster import Chain
+from harness.cluster import Chain, program
+from harness.processes import Process
 from harness.remote_signer import RemoteSigner, mock_signer_argv
 from harness.webhook import Receiver
 from installed_pair import BOTH, NEW, PairTest
@@ -13,6 +14,7 @@ from machine import FEE_RECIPIENT
 
 
 class Installed(PairTest):
+    single: Process | None = None
     slot_ms = 12000
     nodes = 2
     validators = 1
@@ -39,9 +41,13 @@ class Installed(PairTest):
         """Starts the instance whenever it has exited, as its unit does. Returns how often."""
         starts, end = 0, clock.now() + seconds
         while clock.now() < end:
-            if name not in self.machines[name].pids():
+            if len(self.machines) == 1:  # a repeated setup starts nothing on another chain
+                if self.single is None or not self.single.running:
+                    starts += 1
+                    self.single = self.run_.start(name, [program("holdfast-primary"), "--config", self.machines[name].settings("primary.toml")])
+            elif name not in self.machines[name].pids():
                 starts += 1
-                self.machines[name].holdfast(*(self.install_words(name) if len(self.machines) > 1 else ["setup"]), "--wait", "1s", code=None)
+                self.machines[name].holdfast(*self.install_words(name), "--wait", "1s", code=None)
             clock.sleep(3)
         return starts
 

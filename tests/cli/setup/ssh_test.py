@@ -163,6 +163,8 @@ class Ssh(SetupTest):
         wait_until(lambda: not self.archives(), TIMEOUT, "the archives to be deleted")
         shown = user.shown
 
+        # As 8e54cabd wrote it, without options.
+        self.first.write("ssh-grow.pending", "`holdfast setup grow --ssh` has not finished.\n")
         password = self.hosts / SECONDARY / "sudo.password"
         password.write_text(PASSWORD)
         hold = self.hosts / "ssh.hold"
