@@ -159,6 +159,14 @@ std::set<PublicKey> keys_without_copy(const RemovalPlan& plan) {
     return absent;
 }
 
+// As on the second machine of a pair: an earlier command has handed out the keys, and this one only removes their files.
+bool removes_only_copies(const Installation& installation, const RemovalPlan& plan) {
+    const auto was_deleted = [&](const signing::FoundKey& file) {
+        return file.named && !installation.book->allows(*file.named);
+    };
+    return plan.stopped.empty() && !plan.unused.keys.empty() && std::ranges::all_of(plan.unused.keys, was_deleted);
+}
+
 std::string describe_removal(const Installation& installation, const RemovalPlan& plan, const Removal& removal,
                              const SigningInstances& instances) {
     const std::string to = plan.to.string();
@@ -199,6 +207,7 @@ std::string describe_removal(const Installation& installation, const RemovalPlan
     if (removal.deleted_at_instance > 0)
         text += "Deleted " + count_text(removal.deleted_at_instance, "key") + " at " +
                 LocalInstance::confirmed(removal.response) + ".\n";
+    if (removes_only_copies(installation, plan)) return text + describe(instances);
     return text + describe(instances) +
            (plan.running ? "In a pair, repeat this command on the other machine: its key folder may still have their files.\n"
                          : "Remove them from any other instance too, and restart each instance that had them.\n");
@@ -268,7 +277,7 @@ Result<int> delete_keys(const DeleteOptions& options, const Words& operands) {
             print_warning("keys that were disabled, deleted or halted earlier are in " + plan.unused_folder().string());
     } else {
         print_text(describe_removal(installation, plan, removal, instances));
-        print_delete_advice(options, plan, removal);
+        if (!removes_only_copies(installation, plan)) print_delete_advice(options, plan, removal);
     }
     if (destination_lacks_keys(installation, plan)) return kExitPartly;
     return removal.files_left.empty() && removal.left_in_store == 0 && !unconfirmed ? kExitDone : kExitPartly;

@@ -30,7 +30,7 @@ Result<LocalInstance> LocalInstance::find(const std::filesystem::path& settings,
     std::error_code error;
     if (std::filesystem::exists(settings / kLastClusterFile, error)) {
         const Layout layout = layout_of_settings(settings);
-        if (changes_only_settings ? std::filesystem::exists(layout.file_of("secondary"), error) : is_changing_cluster(layout)) {
+        if (changes_only_settings ? protection::has_temporary_standby(settings) : is_changing_cluster(layout)) {
             return failure(ErrorCode::kRefused,
                            "`holdfast setup grow` is in progress; finish it first. If it was interrupted, resume it with " +
                                resume_growth_command(layout));

@@ -38,17 +38,19 @@ std::string failing_check(const InstanceStatus& status) {
 
 InstanceProgress first_duty_progress(const InstanceStatus& status) {
     const Json::Value& first = part(status.all, "first_in_chain");
-    if (first.isObject()) {
+    const Json::Value& validators = part(status.all, "validators");
+    const bool silent = text_in(validators, "active") == "0";
+    // The keys may have been deleted or halted since.
+    if (first.isObject() && !silent) {
         return {"the first attestation is in the chain: slot " + text_in(first, "slot") + ", " + text_in(first, "validators") +
                     " of your validators, in the block of slot " + text_in(first, "block_slot") + " (" +
                     text_in(first, "block").substr(0, 12) + "...)",
                 true};
     }
+    if (status.health.keys_removed) return {"all keys were deleted or disabled; `holdfast keys add` adds keys"};
     if (!status.health.on_duty) return {code_text(status.health.state) + ": " + status.health.reason};
     const std::string failing = failing_check(status);
     if (!failing.empty()) return {"starting (" + failing + ")"};
-    const Json::Value& validators = part(status.all, "validators");
-    const bool silent = text_in(validators, "active") == "0";
     if (silent && text_in(validators, "held_back") == "0") {
         return {"running; none of your validators is active on the chain yet. Duties start automatically", true};
     }

@@ -16,6 +16,7 @@
 #include "shared/ethereum/ssz.hpp"
 #include "shared/ethereum/voluntary_exit.hpp"
 #include "shared/net/url.hpp"
+#include "shared/protection/growth_file.hpp"
 #include "shared/protection/reports/error_message.hpp"
 #include "shared/signing/keystore_directory.hpp"
 
@@ -145,6 +146,9 @@ keymanager::ApiSources ManagedKeys::api_sources() {
                                            spec.epoch_of(engine->slots()->slot_at(clock_.now())));
     };
     sources.unsafe_address = [this](const Address& address) { return settings_.find_unsafe_address(address); };
+    sources.settings_are_fixed = [this] {
+        return protection::has_temporary_standby(std::filesystem::path{settings_.cluster_file}.parent_path());
+    };
     sources.sign_exit = [this](PublicKey key, std::optional<Epoch> epoch) { return sign_exit(key, epoch); };
     sources.distributed_keys = [this](const PublicKey& key) -> std::optional<keymanager::DistributedKeys> {
         const duties::ValidatorRegistry& registry = registry_;

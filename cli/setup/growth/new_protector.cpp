@@ -142,8 +142,12 @@ Result<void> fill_first_protector(const Layout& layout, const std::string& membe
                                   const std::string& history) {
     HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout, layout.cluster_file(), member));
     if (view.own_status()) return import_history(layout, operator_name, history);
-    HOLDFAST_TRY(TemporaryProtector temporary, TemporaryProtector::begin(layout, has_database(layout) ? "" : "--init"));
-    const StatusPredicate available = [](const protection::StatusAnswer& status) { return status.state == "voting"; };
+    const bool existed = has_database(layout);
+    HOLDFAST_TRY(TemporaryProtector temporary, TemporaryProtector::begin(layout, existed ? "" : "--init"));
+    // After a long stop, it approves nothing until the next epoch, but takes imports.
+    const StatusPredicate available = [&](const protection::StatusAnswer& status) {
+        return status.state == "voting" || (existed && status.state == "rejoining");
+    };
     HOLDFAST_TRY(wait_for_status(layout, view, temporary, kResponseTimeout, available));
     HOLDFAST_TRY(import_history(layout, operator_name, history));
     return temporary.end();

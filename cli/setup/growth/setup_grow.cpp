@@ -111,7 +111,9 @@ int run_setup_grow(const Words& words) {
     Problems problems;
     std::error_code error;
     if (!std::filesystem::exists(layout.file_of("primary"), error)) {
-        problems.push_back(layout.file_of("primary").string() + " does not exist: run `holdfast setup` first");
+        problems.push_back(layout.file_of("primary").string() + " does not exist: " +
+                           (std::filesystem::exists(layout.cluster_file(), error) ? "run this on the primary's machine"
+                                                                                  : "run `holdfast setup` first"));
     } else if (services.starting() == StartMethod::kPrint) {
         problems.emplace_back("start: growing restarts the services, which needs systemd or --start background");
     } else if (options.cancel) {

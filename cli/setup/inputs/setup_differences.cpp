@@ -76,6 +76,15 @@ std::vector<PublicKey> keys_with_other_settings(const signing::KeyFolder& source
     return keys;
 }
 
+// Automation may repeat setup with a folder of which some keys have left since. If all have, the operator wants them back.
+bool all_keys_have_left(const signing::KeyFolder& source, const std::string& installed_folder) {
+    const Result<Installation> installed = find_installation({installed_folder}, "", true);
+    const auto has_left = [&installed](const signing::FoundKey& key) {
+        return key.named && !installed.value().book->allows(*key.named);
+    };
+    return installed && !source.keys.empty() && std::ranges::all_of(source.keys, has_left);
+}
+
 std::vector<PublicKey> keys_not_installed(const signing::KeyFolder& source, const std::string& installed_folder) {
     std::set<PublicKey> missing;
     for (const signing::FoundKey& key : source.keys) {
@@ -167,6 +176,13 @@ Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, c
     if (!source) {
         print_error_format("warning: keystores: not compared with the installed keys: %s\n", source.error().message.c_str());
         return differences;
+    }
+    if (all_keys_have_left(source.value(), installed)) {
+        return Problems{
+            "keystores: all of these keys were deleted from this installation, and setup does not bring them back. Stop "
+            "the other client, run `holdfast protection lift KEY...`, and then `holdfast keys add --from " +
+            shell_word(flags.keys.keystores) +
+            " --slashing-protection-file FILE` with its new export; see \"Come back\" in docs/operate/leave.md"};
     }
     const std::vector<PublicKey> changed = keys_with_other_settings(source.value(), options);
     if (!changed.empty()) differences.push_back(settings_not_applied(changed, installed) + ", and restart the primary");

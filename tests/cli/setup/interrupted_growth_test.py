@@ -386,6 +386,26 @@ class PrimaryWasDown(GrowthTest):
         self.resume(ends_standby=True)
 
 
+class StandbyOnDuty(GrowthTest):
+    validators = KEYS_PER_SITE
+
+    def test_the_keymanager_api_takes_no_setting_that_would_not_apply(self) -> None:
+        site, (port,) = next(self.sites), free_ports(1)
+        site.first.set_option("primary", "keymanager-listen", f"127.0.0.1:{port}")
+        site.first.set_option("primary", "keymanager-no-token", True)
+        route = f"http://127.0.0.1:{port}/eth/v1/validator/{site.keys[1]}/feerecipient"
+        site.grow()
+        site.install_others()
+        site.wait_for("the first standby is on duty")
+        site.interrupt("primary")
+        clock.sleep(60)
+        with self.assertRaisesRegex(http_json.HttpError, "503.*setup grow"):
+            http_json.post(route, {"ethaddress": NEW})
+        site.grow()
+        site.finish()
+        http_json.post(route, {"ethaddress": NEW})
+
+
 class Unpaired(PairTest):
     nodes = 2
     validators = 1

@@ -114,6 +114,11 @@ class Pair(LeavingTest):
             self.machines[name].end()
         self.assertNotIn(NONE_SIGNS, self.on("primary", "protection", "instances", code=1).stdout)
 
+    def test_the_second_machine_gives_no_advice_on_its_empty_folder(self) -> None:
+        advised = ["To use them with another client" in self.on(name, "keys", "delete", "--all", "--yes", "--to", self.new_path()).stdout
+                   for name in ("primary", "secondary")]
+        self.assertEqual(advised, [True, False])
+
     def test_a_key_that_only_the_other_machine_has_is_missing_from_the_destination(self) -> None:
         self.machines["secondary"].stop("secondary")
         for file in pathlib.Path(self.machines["secondary"].settings("keystores")).glob(self.pubkeys()[0] + ".*"):
@@ -138,6 +143,12 @@ class OneMachine(LeavingTest):
     def test_deleting_all_keys_after_a_halt_exits_with_3(self) -> None:
         self.on("primary", "protection", "halt", *self.pubkeys())
         self.assertIn("Moved 0 keys", self.on("primary", "keys", "delete", "--all", "--to", self.new_path(), code=3).stdout)
+
+    def test_setup_does_not_pretend_to_bring_deleted_keys_back(self) -> None:
+        folder = self.new_path()
+        self.on("primary", "keys", "delete", "--all", "--yes", "--keystores", self.machine.settings("keystores"), "--to", folder)
+        self.assertRegex(self.set_up(self.chain.nodes[0], folder, code=2), "were deleted.*protection lift.*keys add --from")
+        self.assertNotIn("first attestation is in the chain", self.machine.holdfast("setup", "--wait", "30s", code=1))
 
     def test_another_network_is_named(self) -> None:
         keys, machine = self.run_.path("other-keys"), self.machine
@@ -164,3 +175,15 @@ class OneMachine(LeavingTest):
         for text in said:
             self.assertIn(PROCEDURE, text)
             self.assertNotRegex(text, "--force|not applied")
+
+
+class WithLongEpochs(LeavingTest):
+    slot_ms = 12000
+
+    def test_a_stopped_installation_takes_another_clients_export(self) -> None:
+        self.install_one()
+        export = self.new_path()
+        self.on("primary", "protection", "export", export)
+        self.machine.end()
+        self.chain.time.wait_slot(self.chain.time.first_slot(self.next_epoch() + 2))
+        self.machine.holdfast("setup", "--slashing-protection-file", export, timeout=3 * LONG)
