@@ -57,6 +57,7 @@ inline constexpr Route kAcceptBranch{"POST", "/v1/accept-branch", Access::kContr
 inline constexpr Route kBeaconNodes{"POST", "/v1/beacon-nodes", Access::kControl, kSmall};
 inline constexpr Route kDrill{"GET", "/v1/drill", Access::kControl, kSmall};
 inline constexpr Route kKeySync{"POST", "/v1/keymanager/letters", Access::kPeer, 8 * kMiB};
+inline constexpr Route kPairing{"GET", "/v1/keymanager/pairing", Access::kControl, kSmall};
 inline constexpr Route kKeys{"POST, DELETE", "/v1/keys", Access::kSocket, 64 * kMiB};
 inline constexpr Route kSettings{"GET, POST", "/v1/settings", Access::kSocket, 64 * kMiB};
 

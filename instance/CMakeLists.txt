@@ -4,7 +4,8 @@ holdfast_module(instance_services
         earnings/report_chart.cpp earnings/attestation_income.cpp earnings/earnings_database.cpp earnings/earnings_queries.cpp
         earnings/fetch_schedule.cpp earnings/report_figures.cpp earnings/rewards_fetcher.cpp keymanager/access.cpp
         keymanager/api.cpp keymanager/key_sync.cpp keymanager/local_api.cpp keymanager/manager.cpp keymanager/manager_sync.cpp
-        keymanager/pairing.cpp keymanager/protectors.cpp keymanager/requests.cpp notify/events.cpp notify/dispatcher.cpp
+        keymanager/pairing.cpp keymanager/pairing_query.cpp keymanager/protectors.cpp keymanager/requests.cpp
+        notify/events.cpp notify/dispatcher.cpp
         notify/message_queue.cpp notify/messages.cpp notify/milestones.cpp notify/warnings.cpp notify/record.cpp
         notify/notifications.cpp notify/ping.cpp notify/receiver.cpp validator_api/block_calls.cpp validator_api/client_api.cpp
         validator_api/client_calls.cpp validator_api/delegating_signer.cpp validator_api/returned_block.cpp

@@ -30,6 +30,7 @@
 #include "instance/failover/startup_peer.hpp"
 #include "instance/free_memory.hpp"
 #include "instance/keymanager/access.hpp"
+#include "instance/keymanager/pairing_query.hpp"
 #include "instance/listeners.hpp"
 #include "instance/monitoring/check.hpp"
 #include "instance/monitoring/documents.hpp"
@@ -384,6 +385,9 @@ void Program::Impl::add_control_routes(healthcheck::Router& router) {
     if (!settings_.data_dir.empty()) {
         router.add(route::kKeySync,
                    [this](net::ServerRequest& request) { return take_letter(std::move(request), settings_.cluster->tls()); });
+        router.add(route::kPairing, [this](const healthcheck::RoutedRequest& request) {
+            return keymanager::report_pairing(workers_, settings_.data_dir, request.parameter("key").value_or(""));
+        });
     }
 }
 

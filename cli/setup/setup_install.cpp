@@ -126,6 +126,8 @@ public:
     Result<void> run() {
         unchanged_ = is_complete();
         HOLDFAST_TRY(check_machine());
+        HOLDFAST_TRY(check_not_cancelled(layout_, bundle_, plan_, services_));
+        HOLDFAST_TRY(check_keys_not_replaced());
         if (!plan_.instance.empty() && !unchanged_) warn_of_silent_nodes();
         std::error_code error;
         was_installed_ = fs::exists(started_mark(), error) ||
@@ -158,6 +160,8 @@ public:
         }
         warn_of(find_other_clients(layout_, plan_.instance));
         HOLDFAST_TRY(wait_for_survivor(layout_, bundle_, plan_, services_, options_.wait));
+        // The other instance may not have responded the first time.
+        HOLDFAST_TRY(check_not_cancelled(layout_, bundle_, plan_, services_));
         HOLDFAST_TRY(services_.start(plan_.instance));
         fs::remove(installation_marker(layout_), error);
         print_format("The %s: %s\n", plan_.instance.c_str(), started(plan_.instance).c_str());
@@ -308,16 +312,22 @@ private:
             return refuse(options_.archive + " is for the machine of " + member->url +
                           ", which is not an address of this machine, and a connection to it does not arrive here");
         }
-        // Only keys that will be installed are tried: a replacement takes effect as soon as a protector sees its certificate.
+        return success();
+    }
+    // Only keys that will be installed are tried: a replacement takes effect as soon as a protector sees its certificate.
+    Result<void> check_keys_not_replaced() const {
+        const fs::path ours = bundle_ / "cluster" / plan_.protector;
+        const Result<protection::Cluster> cluster = read_cluster_file(ours / "cluster.toml");
         std::error_code error;
         const bool keeps_keys = !has_never_joined() && fs::exists(layout_.settings() / (plan_.protector + ".pem"), error);
-        if (cluster == nullptr || keeps_keys) return success();
+        if (!cluster || keeps_keys) return success();
         const net::TlsFiles files = protection::own_files((ours / "cluster.toml").string(), plan_.protector, {});
-        for (const ProtectorProbe& probe : probe_protectors(*cluster, files)) {
+        for (const ProtectorProbe& probe : probe_protectors(cluster.value(), files)) {
             if (probe.problem.find(net::kReplacedMachine) == std::string::npos) continue;
-            return refuse(probe.member + " refuses the keys in " + options_.archive +
-                          ", because their machine was replaced. Install the latest archive, or create one with `holdfast "
-                          "setup replace`");
+            return failure(ErrorCode::kRefused,
+                           probe.member + " refuses the keys in " + options_.archive +
+                               ", because their machine was replaced. Install the latest archive, or create one with `holdfast "
+                               "setup replace`; nothing was changed");
         }
         return success();
     }

@@ -47,6 +47,7 @@ struct MachineFacts {
     std::vector<std::string> readable_secrets{};
     std::string disk_error{};
     Growth growth{Growth::kNone};
+    bool awaits_replacement{false};   // `setup replace` has begun here, and the new machine has not connected
     bool lacks_notifications{false};  // these two are false if the operator has other monitoring
     bool lacks_ping{false};
     std::string notification_error{};

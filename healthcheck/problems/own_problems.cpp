@@ -243,6 +243,7 @@ private:
                     "writes its archive again.";
             }
         }
+        if (facts_.awaits_replacement) add(Code::kReplacementUnfinished);
         std::string files;
         for (const std::string& file : facts_.readable_secrets) append_sentence(files, file);
         if (!files.empty()) add(Code::kSecretReadable, std::move(files));

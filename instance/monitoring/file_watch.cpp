@@ -4,6 +4,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <utility>
 
@@ -12,7 +13,10 @@
 #include "shared/base/options_file.hpp"
 #include "shared/base/secret_files.hpp"
 #include "shared/base/tick.hpp"
+#include "shared/net/peer_certificates.hpp"
+#include "shared/protection/admin/certificate_sync.hpp"
 #include "shared/protection/growth_file.hpp"
+#include "shared/protection/replacement_file.hpp"
 #include "shared/signing/keymanager/key_files.hpp"
 #include "shared/signing/keymanager/pairing_key.hpp"
 
@@ -38,6 +42,44 @@ Growth find_growth(const std::filesystem::path& folder, const std::filesystem::p
     if (!is_free) return Growth::kRunning;
     if (std::filesystem::exists(folder / protection::kSshGrowthFile, error)) return Growth::kInterruptedOverSsh;
     return changes_cluster ? Growth::kInterrupted : Growth::kLacksSecondary;
+}
+
+struct ReplacementFiles {
+    std::string authority;
+    std::string known;                  // the certificates that this instance knows to be in use
+    std::vector<std::string> issued{};  // one for each protector
+};
+
+ReplacementFiles replacement_files(const Settings& settings) {
+    ReplacementFiles files{settings.tls_files().ca_file, settings.data_dir + "/" + protection::kPeerCertificatesFile};
+    if (!settings.cluster) return files;
+    const std::filesystem::path folder = std::filesystem::path{settings.cluster_file}.parent_path();
+    for (const protection::ClusterMember& member : settings.cluster->members)
+        files.issued.push_back((folder / protection::replacement_certificates_file(member.name)).string());
+    return files;
+}
+
+// Whether this instance knows one of a replacement's certificates to be in use, or their CA has been replaced since.
+bool has_connected(const std::string& certificates, const ReplacementFiles& files) {
+    if (certificates.empty()) return false;
+    net::PeerCertificates issued{{files.authority, {}, {}}};
+    issued.merge(certificates);
+    net::PeerCertificates known{{files.authority, {}, {}}};
+    const auto stored = read_file(files.known, protection::kPeerCertificatesBytesMax);
+    if (stored) known.merge(stored.value());
+    const auto is_known = [&known](const auto& one) { return known.replacements().contains(one.first); };
+    return issued.replacements().empty() || std::ranges::any_of(issued.replacements(), is_known);
+}
+
+// `finished` collects the replacements that need not be examined again.
+bool awaits_replacement(const ReplacementFiles& files, std::set<std::string>& finished) {
+    for (const std::string& file : files.issued) {
+        const Result<std::string> certificates = read_file(file, protection::kPeerCertificatesBytesMax);
+        if (!certificates || finished.contains(certificates.value())) continue;
+        if (!has_connected(certificates.value(), files)) return true;
+        finished.insert(certificates.value());
+    }
+    return false;
 }
 
 // Free space alone does not show a quota, a lack of inodes or a read-only file system.
@@ -67,8 +109,10 @@ Task<void> FileWatch::run(std::function<bool(const Address&)> is_paid, std::func
         auto look = [data_dir = tests_disk ? settings_.data_dir : "",
                      store = expects_secondary ? std::filesystem::path{settings_.data_dir} / keymanager::kStoreFolder : "",
                      folder = std::filesystem::path{settings_.cluster_file}.parent_path(), file = configuration_file(),
-                     secrets = std::vector{settings_.tls_files().key_file, settings_.password_file}] {
-            Seen seen{find_growth(folder, store)};
+                     secrets = std::vector{settings_.tls_files().key_file, settings_.password_file},
+                     replacements = replacement_files(settings_), finished = seen_.finished_replacements] {
+            Seen seen{.growth = find_growth(folder, store), .finished_replacements = finished};
+            seen.awaits_replacement = awaits_replacement(replacements, seen.finished_replacements);
             for (const std::string& secret : secrets) {
                 if (!secret.empty() && open_to_other_users(secret)) seen.readable_secrets.push_back(secret);
             }
@@ -93,6 +137,7 @@ Task<void> FileWatch::run(std::function<bool(const Address&)> is_paid, std::func
 void FileWatch::describe(healthcheck::MachineFacts& facts) const {
     facts.disk_error = seen_.disk_error;
     facts.growth = seen_.growth;
+    facts.awaits_replacement = seen_.awaits_replacement;
     facts.readable_secrets = seen_.readable_secrets;
     facts.unloaded_edit = unloaded_edit_;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,8 @@ private:
         std::vector<std::string> readable_secrets{};
         std::string fee_recipient{};  // in the configuration file
         std::string disk_error{};
+        bool awaits_replacement{false};
+        std::set<std::string> finished_replacements{};  // their certificates, which are slow to verify
     };
 
     Clock& clock_;

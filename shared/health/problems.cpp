@@ -827,6 +827,15 @@ constexpr std::array kProblemRows{
                .action = "Correct the file, server or stored value that the detail names.",
                .ended = "the proposer settings are up to date again",
                .needs_detail = true},
+    ProblemRow{.code = Code::kReplacementUnfinished,
+               .name = "replacement_unfinished",
+               .effect = Effect::kNone,
+               .delay = 3600s,
+               .sentence = "the replacement of a machine is unfinished",
+               .action =
+                   "On that machine, continue with `sudo holdfast setup replace`, or keep the old machine with `sudo holdfast "
+                   "setup replace --cancel`.",
+               .ended = "the replacement is no longer unfinished"},
     ProblemRow{.code = Code::kEditNotLoaded,
                .name = "edit_not_loaded",
                .effect = Effect::kNone,

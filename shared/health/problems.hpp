@@ -87,6 +87,7 @@ enum class ProblemCode : std::uint8_t {
     kSettingsDiffer,
     kOtherCluster,
     kSettingsNotUpdated,
+    kReplacementUnfinished,
     kEditNotLoaded,
     kNoFeeRecipient,
     kUnsafeFeeRecipient,

@@ -45,6 +45,7 @@ INSTANCE_ROUTES = [
     ("POST", "/v1/accept-branch", CONTROL, {400}, SMALL),
     ("POST", "/v1/beacon-nodes", CONTROL, {400}, SMALL),
     ("POST", "/v1/keymanager/letters", {"instance", "loopback with token"}, {400}, 8 * MIB),
+    ("GET", "/v1/keymanager/pairing", CONTROL, {400}, SMALL),
     ("POST DELETE", "/v1/keys", {"socket"}, {400}, 64 * MIB),
     ("GET POST", "/v1/settings", {"socket"}, {200, 400}, 64 * MIB),
 ]

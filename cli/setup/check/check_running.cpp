@@ -138,7 +138,8 @@ bool is_checked_directly(const page::Problem& problem, const InstanceStatus& sta
     if (problem.id == "protector")
         return !is_one_of(problem, {kProtectorLinkDown, kProtectorClockWrong, kProtectorWouldRefuse});
     const bool is_here = healthcheck::machines_overlap(problem.machine, healthcheck::machine_of_role(status.health.role));
-    return problem.id == "certificate" || (is_here && is_one_of(problem, {kGrowthUnfinished, kSecretReadable, kEditNotLoaded}));
+    return problem.id == "certificate" ||
+           (is_here && is_one_of(problem, {kGrowthUnfinished, kReplacementUnfinished, kSecretReadable, kEditNotLoaded}));
 }
 
 void report_problems(const std::string& part, const InstanceStatus& status, Findings& findings) {

@@ -168,6 +168,10 @@ Result<void> Services::stop(const std::string& part) {
     return end_program(process_of(part), layout_.file_of(part).string(), kStopLimit);
 }
 
+Result<void> Services::disable(const std::string& part) {
+    return starting_ == StartMethod::kSystemd ? systemctl({"disable", "--now", unit_of(part)}) : stop(part);
+}
+
 Result<void> Services::restart(const std::string& part, const std::string& once) {
     const DeferredInterrupt deferred;
     if (supervised(part)) return restart_supervised(part, once);

@@ -22,6 +22,8 @@ public:
     // Starts "protector", "primary" or "secondary" now and, with systemd, at each boot. Does nothing if it is already running.
     Result<void> start(const std::string& part);
     Result<void> stop(const std::string& part);
+    // Stops it, and does not start it at the next boot.
+    Result<void> disable(const std::string& part);
     // `once`: an option for this start only, such as "--change-cluster". An interrupt waits until the part has started.
     Result<void> restart(const std::string& part, const std::string& once = {});
     [[nodiscard]] bool runs(const std::string& part) const;

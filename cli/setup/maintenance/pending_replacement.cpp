@@ -10,6 +10,7 @@
 #include "cli/setup/maintenance/replacement_keys.hpp"
 #include "cli/unfinished_setup.hpp"
 #include "shared/base/file.hpp"
+#include "shared/protection/replacement_file.hpp"
 #include "shared/signing/keymanager/key_files.hpp"
 
 namespace holdfast::cli {
@@ -105,8 +106,17 @@ Result<void> PendingReplacement::save(const Layout& layout, const std::string& p
     add_text("old-protector-certificate", old_protector_certificate);
     add_text("old-instance-certificate", old_instance_certificate);
     add_list("abandoned", abandoned);
-    return write_private_file(replacement_file(layout, protector).string(),
-                              "# Written by `holdfast setup replace`.\n" + render_options(values));
+    // The instance reports a replacement only while there is a record with which it can be cancelled.
+    const fs::path issued = layout.settings() / protection::replacement_certificates_file(protector);
+    std::error_code error;
+    if (!has_begun()) fs::remove(issued, error);
+    if (error) return failure(ErrorCode::kIo, "cannot delete " + issued.string() + ": " + error.message());
+    HOLDFAST_TRY(write_private_file(replacement_file(layout, protector).string(),
+                                    "# Written by `holdfast setup replace`.\n" + render_options(values)));
+    if (!has_begun()) return success();
+    std::string text;
+    for (const std::string& certificate : certificates) text += certificate;
+    return write_file(issued.string(), text, {0644});
 }
 
 ReplacementProgress find_progress(const Layout& layout, const protection::Cluster& cluster, const std::string& survivor,

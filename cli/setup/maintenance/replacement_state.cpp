@@ -12,7 +12,9 @@
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/maintenance/machine_address.hpp"
 #include "cli/setup/one_machine.hpp"
+#include "healthcheck/routes.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/json_tree.hpp"
 #include "shared/base/program.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/net/url.hpp"
@@ -140,6 +142,27 @@ bool lacks_first_sync(const Layout& layout, const fs::path& bundle, const std::s
     return registry && registry.value().partners().empty();
 }
 
+Result<std::string> survivor_url(const fs::path& cluster_file, const MachinePlan& plan) {
+    HOLDFAST_TRY(const protection::Cluster cluster, read_cluster_file(cluster_file));
+    HOLDFAST_TRY(const SetupBundle machine, find_machine(cluster, other_instance_of(plan.instance)));
+    return https_url(machine.host, net::port_of("https://" + plan.control_listen));
+}
+
+// The request uses the admin certificate, because the archive's other certificates shut out the old machine once they are seen.
+// False if the survivor does not respond, or runs a release without that route.
+bool survivor_refuses(const fs::path& bundle, const MachinePlan& plan, const keymanager::PairingKey& key) {
+    const auto file = [&](const std::string& name) { return (bundle / "cluster" / plan.operator_name / name).string(); };
+    const Result<std::string> url = survivor_url(bundle / "cluster" / plan.protector / "cluster.toml", plan);
+    if (!url) return false;
+    const net::TlsFiles files{file("ca.pem"), file(plan.operator_name + ".pem"), file(plan.operator_name + ".key")};
+    InstanceClient survivor{{url.value(), url.value(), {}, files}};
+    const Result<std::string> response =
+        survivor.get(std::string{healthcheck::route::kPairing.path} + "?key=" + key.public_key(), std::chrono::seconds{5});
+    if (!response) return false;
+    const Result<Json::Value> object = parse_object(response.value());
+    return object && object.value()["approved"] == Json::Value{false};
+}
+
 }  // namespace
 
 Result<std::string> add_replacement_state(const LocalInstance& survivor, SetupBundle& bundle) {
@@ -173,14 +196,36 @@ Result<void> install_replacement_state(const Layout& layout, const fs::path& bun
     return success();
 }
 
+Result<void> check_not_cancelled(const Layout& layout, const fs::path& bundle, const MachinePlan& plan, Services& services) {
+    if (!lacks_first_sync(layout, bundle, plan.instance)) return success();
+    std::error_code error;
+    // A configured instance keeps its pairing key, which may be from an earlier archive.
+    const bool is_configured = fs::exists(layout.file_of(plan.instance), error);
+    const Result<keymanager::PairingKey> key =
+        keymanager::PairingKey::load(is_configured ? layout.data_of(plan.instance) / keymanager::kStoreFolder : bundle);
+    if (!key || !survivor_refuses(bundle, plan, key.value())) return success();
+    if (is_configured && services.starting() != StartMethod::kPrint) {
+        HOLDFAST_TRY(services.disable(plan.instance));
+    }
+    const std::string other = other_instance_of(plan.instance);
+    std::string message = "the " + other + " does not approve this " + plan.instance +
+                          "'s pairing key, because the replacement was cancelled or a later one has finished. ";
+    if (is_configured || fs::exists(layout.database(), error)) {
+        message += "The " + plan.instance + " must not run. Stop the services here, and move " + layout.settings().string() +
+                   " and " + layout.data_of("").string() + " away. Then";
+    } else {
+        message += "Nothing was changed. To replace the " + plan.instance + " after all,";
+    }
+    return failure(ErrorCode::kRefused, message + " run `sudo holdfast setup replace " + plan.instance + "` on the " + other +
+                                            "'s machine, and install the new archive");
+}
+
 Result<void> wait_for_survivor(const Layout& layout, const fs::path& bundle, const MachinePlan& plan, const Services& services,
                                Duration limit) {
     if (services.starting() == StartMethod::kPrint || services.runs(plan.instance)) return success();
     if (!lacks_first_sync(layout, bundle, plan.instance)) return success();
     const std::string other = other_instance_of(plan.instance);
-    HOLDFAST_TRY(const protection::Cluster cluster, read_cluster_file(layout.cluster_file()));
-    HOLDFAST_TRY(const SetupBundle machine, find_machine(cluster, other));
-    const std::string url = https_url(machine.host, net::port_of("https://" + plan.control_listen));
+    HOLDFAST_TRY(const std::string url, survivor_url(layout.cluster_file(), plan));
     const auto file = [&layout](const std::string& name) { return (layout.settings() / name).string(); };
     InstanceClient survivor{{url, url, {}, {file("ca.pem"), file(plan.instance + ".pem"), file(plan.instance + ".key")}}};
     const std::string problem = "the " + other + " does not respond at " + url +

@@ -23,6 +23,9 @@ namespace holdfast::cli {
 // Before the instance's first start. Adds the followed sources to `options`.
 [[nodiscard]] Result<void> install_replacement_state(const Layout& layout, const std::filesystem::path& bundle,
                                                      const std::string& instance, OptionValues& options);
+// Fails if the other instance says that it has not approved the new one's pairing key, and then disables the new instance.
+[[nodiscard]] Result<void> check_not_cancelled(const Layout& layout, const std::filesystem::path& bundle,
+                                               const MachinePlan& plan, Services& services);
 // The archive may be outdated, so the new instance starts only while the other one can correct it.
 [[nodiscard]] Result<void> wait_for_survivor(const Layout& layout, const std::filesystem::path& bundle, const MachinePlan& plan,
                                              const Services& services, Duration limit);

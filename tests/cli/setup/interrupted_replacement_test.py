@@ -326,6 +326,70 @@ class CancelledWitness(CancelledPrimary):
     lost = "witness"
 
 
+class CancelledArchives(ReplacementTest):
+    def cancel(self) -> None:
+        self.create_archive()
+        self.machines[self.survivor].holdfast("setup", "replace", "--cancel")
+
+    def test_a_cancelled_archive_installs_nothing(self) -> None:
+        for self.lost in BOTH:
+            self.lose()
+            self.cancel()
+            self.assertRegex(self.install_archive("--wait", "5m", code=1), f"was cancelled.*Nothing was changed.*setup replace {self.lost}`")
+            self.assertEqual(self.machines[self.lost].pids(), {})
+            self.assertEqual(os.listdir(self.machines[self.lost].settings()), [])
+            self.create_archive()
+            self.install_archive()
+            self.assert_pair_is_whole()
+
+    def test_a_survivor_that_responds_late_still_keeps_the_instance_from_running(self) -> None:
+        self.lost = "secondary"
+        first_archive = shutil.copy(self.archive, self.new_path())
+        self.lose()
+        self.cancel()
+        new = self.machines[self.lost]
+        self.machines[self.survivor].stop(self.survivor)
+        installation = new.begin(*self.new_install_words(), "--wait", "20m")
+        wait_until(lambda: "the primary does not respond" in installation.printed(), 3 * LONG, "the wait for the survivor")
+        self.restart(self.survivor)
+        wait_until(lambda: installation.exit_code is not None, 3 * LONG, "the refusal")
+        self.assertRegex(installation.printed(), "was cancelled.*Stop the services here")
+        self.assertNotIn("secondary", new.pids())
+        # An instance that was started otherwise is stopped. The archive of `setup pair` starts it without asking.
+        new.holdfast("setup", "install", first_archive, "--yes", "--wait", "1s", code=None)
+        self.assertIn("secondary", new.pids())
+        self.assertIn("was cancelled", self.install_archive("--wait", "5m", code=1))
+        self.assertNotIn("secondary", new.pids())
+        self.lose()
+        self.create_archive()
+        self.install_archive()
+        self.assert_pair_is_whole()
+
+
+class ReportedReplacements(ReplacementTest):
+    def wait_for_action(self, is_reported: bool) -> None:
+        def is_so() -> bool:
+            action = self.verdict(self.survivor)["Action"]
+            return bool(re.search("setup replace`.*setup replace --cancel`", action)) if is_reported else action.startswith("none")
+
+        wait_until(is_so, 3 * LONG, "the action")
+
+    def test_a_replacement_is_reported_until_it_is_cancelled_or_installed(self) -> None:
+        for self.lost in HOSTS:
+            self.lose(erase=False)
+            self.machines[self.survivor].holdfast(*self.replace_words())
+            self.start(self.lost)
+            self.wait_for_action(is_reported=True)
+            self.assertEqual(self.machines[self.survivor].check(code=1).count("WRONG"), 1)
+            self.machines[self.survivor].holdfast("setup", "replace", "--cancel")
+            self.wait_for_action(is_reported=False)
+            self.uninterrupted()
+            self.wait_for_action(is_reported=False)
+            self.restart(self.survivor)
+            clock.sleep(60)
+            self.wait_for_action(is_reported=False)
+
+
 class LateArchives(ReplacementTest):
     def test_an_earlier_archive_of_a_repeated_command_still_pairs(self) -> None:
         self.lose()

@@ -99,6 +99,18 @@ class Machines(PairTest):
         return ({status(f"{host}:{self.protector_port}", folder, name) for host in HOSTS.values() for name in names}
                 | {status(f"{HOSTS[part]}:{self.control_port}", folder, name) for part in BOTH for name in set(names) - set(PROTECTORS.values())})
 
+    def test_a_cancelled_archive_does_not_shut_out_the_old_machine(self) -> None:
+        self.install()
+        lost, survivor = self.machines[self.lost], self.machines[self.survivor]
+        lost.end()
+        survivor.holdfast("setup", "replace", self.lost, "--dir", self.run_.path("pair/cluster"))
+        kept = shutil.copy(survivor.settings("archives", self.lost + ".tar.gz"), self.run_.path("kept.tar.gz"))
+        survivor.holdfast("setup", "replace", "--cancel")
+        printed = self.make_machine("new").holdfast("setup", "install", kept, "--yes", "--wait", "1s", code=1)
+        self.assertRegex(printed, "was cancelled.*Nothing was changed")
+        self.restart(self.lost)
+        self.assertEqual(self.statuses(lost.settings(), [PROTECTORS[self.lost], self.lost]), {200})
+
     def test_a_machine_is_replaced_from_a_backup_that_lacks_its_keys(self) -> None:
         self.install()
         lost, survivor = self.machines[self.lost], self.machines[self.survivor]
