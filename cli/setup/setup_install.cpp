@@ -49,6 +49,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
+constexpr const char* kUnpackedFolder = ".unpacked";
 constexpr const char* kInstallProgram = "holdfast setup install";
 constexpr std::size_t kFirstBytesMax = 1U << 20U;
 constexpr Duration kLocalNodesLimit = std::chrono::seconds{5};
@@ -143,6 +144,8 @@ public:
         HOLDFAST_TRY(begin_protector());
         print_format("Protector %s: %s\n", plan_.protector.c_str(), started("protector").c_str());
         if (plan_.instance.empty()) {
+            // Without the marker, nobody repeats an interrupted command, so nothing may be left to clean up.
+            fs::remove_all(layout_.settings() / kUnpackedFolder, error);
             fs::remove(installation_marker(layout_), error);
             return conclude();
         }
@@ -559,7 +562,7 @@ int install(const InstallOptions& options) {
     }
     const auto lock = MachineLock::take(layout);
     if (!lock) return fail(kInstallProgram, lock.error().message);
-    const fs::path unpacked = layout.settings() / ".unpacked";
+    const fs::path unpacked = layout.settings() / kUnpackedFolder;
     std::error_code ignored;
     fs::remove_all(unpacked, ignored);
     Problems differences;
