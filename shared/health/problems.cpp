@@ -631,8 +631,8 @@ constexpr std::array kProblemRows{
         .delay = 10s,
         .alert = "HoldfastSigningStopped",
         .sentence = "keys have not signed here for a long time, so they first wait to see whether another client has them",
-        .action = "If you have moved them to another client, stop Holdfast on every machine now. Otherwise they sign "
-                  "again within three epochs.",
+        .action = "If you have moved them to another client, remove them here now with `sudo holdfast keys delete`. "
+                  "Otherwise they sign again within three epochs.",
         .ended = "the wait after the long absence has ended"},
     ProblemRow{.code = Code::kMissingKeys,
                .name = "missing_keys",
