@@ -146,7 +146,7 @@ def pair(rig: Rig) -> dict[str, Any]:
     import_keys(rig, "pair", manual("A pair with Compose", 1), 32)
     say("pair: imported 32 keys")
     rig.wait_included()
-    # A key that has never attested gets the full doppelganger wait again after a restart.
+    # A restart during a key's first doppelganger wait repeats it.
     rig.wait_slots(rig.chain.time.slots_per_epoch)
     rig.wait(lambda: answers("http://127.0.0.1:7771/readyz"), 120, "the secondary")
     rig.shell(manual("Look at the pair"), "pair")

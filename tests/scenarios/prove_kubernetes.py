@@ -147,7 +147,7 @@ def prove(rig: Rig) -> dict[str, Any]:
     proof.check_values()
     rig.wait_included()
     proof.duties = DutyCount(rig)
-    # As the manual says: a key that has never attested gets the full doppelganger wait again after a restart.
+    # A restart during a key's first doppelganger wait repeats it.
     rig.wait_slots(rig.chain.time.slots_per_epoch)
     say("attests; upgrading")
     proof.upgrade()
