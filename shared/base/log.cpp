@@ -98,9 +98,10 @@ void report_error(std::string_view program, std::string_view message) {
 }
 
 void report_errors(std::string_view program, const std::vector<std::string>& messages) {
-    constexpr std::size_t kShownMax = 100;
-    for (std::size_t i = 0; i < std::min(messages.size(), kShownMax); ++i) report_error(program, messages[i]);
-    if (messages.size() > kShownMax) report_error(program, "and " + count_text(messages.size() - kShownMax, "more problem"));
+    constexpr std::size_t kReportedMax = 100;
+    for (std::size_t i = 0; i < std::min(messages.size(), kReportedMax); ++i) report_error(program, messages[i]);
+    if (messages.size() > kReportedMax)
+        report_error(program, "and " + count_text(messages.size() - kReportedMax, "more problem"));
 }
 
 void init_logging(LogLevel level) { current_environment().log_level() = level; }
