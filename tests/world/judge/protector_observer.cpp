@@ -51,7 +51,8 @@ private:
             : observer_{observer}, instance_{instance}, is_clone_{is_clone}, client_{std::move(client)} {}
 
         Task<Result<net::HttpResponse>> send(net::HttpRequest request, SteadyTime deadline) override {
-            if (!is_clone_ && request.method == "POST" && request.url.find("/v1/heartbeats") != std::string::npos) {
+            // A heartbeat without a body repeats the previous one.
+            if (!is_clone_ && !request.content().empty() && request.url.find("/v1/heartbeats") != std::string::npos) {
                 observer_.note_duty(instance_, request.content().find(R"("on_duty":true)") != std::string::npos);
             }
             const bool block = request.url.find("/v1/blocks") != std::string::npos;
