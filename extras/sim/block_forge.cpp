@@ -211,6 +211,12 @@ Object blinded(const ethereum::BlockTypes& types, const Object& block) {
     return {types.blinded_block, container(*types.blinded_block, outer)};
 }
 
+Object signed_blinded(const ethereum::BlockTypes& types, const Object& signed_block) {
+    const Object block{types.block, copy(signed_block.find({"message"}))};
+    const Fields fields{{"message", blinded(types, block).bytes}, {"signature", copy(signed_block.find({"signature"}))}};
+    return {types.signed_blinded_block, container(*types.signed_blinded_block, fields)};
+}
+
 Object contents(const ethereum::BlockTypes& types, const Forged& forged) {
     Fields fields = blobs_of(*types.block_contents, {forged.block.type.get(), forged.block.bytes});
     fields["block"] = forged.block.bytes;

@@ -46,6 +46,7 @@ struct Forged {
 [[nodiscard]] Forged forge(const ethereum::BlockTypes& types, const BlockDraft& draft);
 // The same block with the header of its payload, up to Fulu; its root is the block's.
 [[nodiscard]] Object blinded(const ethereum::BlockTypes& types, const Object& block);
+[[nodiscard]] Object signed_blinded(const ethereum::BlockTypes& types, const Object& signed_block);
 // With the blobs and proofs that the block commits to; from Gloas on also with the envelope.
 [[nodiscard]] Object contents(const ethereum::BlockTypes& types, const Forged& forged);
 // Whether the signed contents of a block or envelope still have the blobs and proofs that contents() gave for `block`.

@@ -58,6 +58,7 @@ struct ChainConfig {
     std::uint64_t epochs_without_finality{0};           // before the history begins
     std::uint64_t leak_speed{1};                        // one epoch of an inactivity leak costs as much as this many
     IndexRange blobs{};                                 // the possible numbers of blobs in a block, up to Fulu
+    bool transactions{false};                           // as many as on mainnet
     bool mainnet{false};                                // forks, sizes, latencies and client behaviour of mainnet_profile.hpp
     std::optional<ForkVersion> genesis_fork_version{};  // instead of the simulator's own
     bool mainnet_genesis{false};                        // mainnet's genesis time and validators root

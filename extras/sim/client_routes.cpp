@@ -29,6 +29,8 @@ constexpr RouteRule kRouteRules[] = {
     {Client::kNimbus, kNextRelease, kProposerDuties, "status-im/nimbus-eth2 pull request 8963"},
     {Client::kGrandine, kNextRelease, kProposerDuties, "grandinetech/grandine bc5c0db http_api/src/routing.rs"},
 
+    {Client::kGrandine, {1, 1, 2}, "/eth/v1/beacon/blinded_blocks/", "grandinetech/grandine pull request 260"},
+
     {Client::kLighthouse, {8, 1, 0}, kPtcDuties, "absent in a running v8.0.1"},
     {Client::kLighthouse, {8, 1, 0}, kPreferences, "absent in a running v8.0.1"},
     {Client::kLighthouse, {8, 1, 0}, kPayloadData, "absent in a running v8.0.1"},

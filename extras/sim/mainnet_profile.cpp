@@ -26,6 +26,7 @@ std::uint64_t log_normal(Random& random, double median, double sigma) {
 ChainConfig mainnet_config() {
     ChainConfig config = config_of_preset("mainnet").value();
     config.mainnet = true;
+    config.transactions = true;
     config.mainnet_genesis = true;
     config.slot_ms = kMainnetSlotMs;
     config.fulu_epoch = Epoch{411'392};
@@ -56,10 +57,10 @@ std::uint64_t effective_balance_eth(const ChainConfig& config, std::uint64_t val
 
 PayloadSize payload_size(const ChainConfig& config, Slot slot) {
     PayloadSize size;
-    if (!config.mainnet && config.blobs.count == 0) return size;
+    if (!config.transactions && config.blobs.count == 0) return size;
     SeededRandom random{draw("payload", {config.seed, slot.value})};
     if (config.blobs.count > 0) size.blobs = config.blobs.first + random.below(config.blobs.count);
-    if (!config.mainnet) return size;
+    if (!config.transactions) return size;
     size.transactions = between(random, 75, 330);
     // Aggregates add up to 30 kB.
     size.transaction_bytes = random.chance(1) ? 2'000'000 : between(random, 35'000, 150'000);

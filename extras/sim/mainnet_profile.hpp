@@ -30,7 +30,7 @@ struct PayloadSize {
     std::uint64_t transaction_bytes{0};  // total
     std::uint64_t blobs{0};
 };
-// Outside the mainnet profile there are no transactions.
+// There are no transactions without ChainConfig::transactions.
 [[nodiscard]] PayloadSize payload_size(const ChainConfig& config, Slot slot);
 
 [[nodiscard]] inline std::uint64_t scaled_ms(const ChainConfig& config, std::uint64_t ms) {

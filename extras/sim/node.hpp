@@ -226,7 +226,7 @@ private:
     [[nodiscard]] Result<Object> read_block(const net::ServerRequest& request, const std::string& version,
                                             bool is_blinded) const;
     [[nodiscard]] static Result<Object> read_object(const net::ServerRequest& request, const ethereum::schema::TypePtr& type);
-    net::HttpResponse block(const net::ServerRequest& request, const std::string& id) const;
+    net::HttpResponse block(const net::ServerRequest& request, const std::string& id, bool is_blinded) const;
     Task<net::HttpResponse> aggregate(net::ServerRequest request);
     net::HttpResponse post_aggregates(const net::ServerRequest& request);
     net::HttpResponse post_sync_messages(const net::ServerRequest& request);

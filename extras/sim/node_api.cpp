@@ -126,7 +126,8 @@ std::optional<HttpResponse> Node::route_get(const net::ServerRequest& request, c
     if (path.starts_with("/eth/v4/validator/blocks/") && parts.size() == 6) return get_gloas_block(request, parts[5]);
     if (path.starts_with("/eth/v1/validator/execution_payload_envelopes/") && parts.size() == 7)
         return own_envelope(request, parts[5], parts[6]);
-    if (path.starts_with("/eth/v2/beacon/blocks/") && parts.size() == 6) return block(request, parts[5]);
+    if (path.starts_with("/eth/v2/beacon/blocks/") && parts.size() == 6) return block(request, parts[5], false);
+    if (path.starts_with("/eth/v1/beacon/blinded_blocks/") && parts.size() == 6) return block(request, parts[5], true);
     if (path.starts_with("/eth/v1/beacon/rewards/blocks/") && parts.size() == 7) return block_reward(parts[6]);
     if (path.starts_with("/eth/v1/beacon/headers/") && parts.size() == 6) return header(parts[5]);
     if (path.starts_with("/eth/v1/beacon/blocks/") && path.ends_with("/root") && parts.size() == 7) return block_root(parts[5]);

@@ -205,15 +205,22 @@ HttpResponse Node::block_root(const std::string& id) const {
                                   to_hex(shown(block->root)), faults_.optimistic));
 }
 
-// GET /eth/v2/beacon/blocks/{id}
-HttpResponse Node::block(const net::ServerRequest& request, const std::string& id) const {
+// GET /eth/v2/beacon/blocks/{id} and /eth/v1/beacon/blinded_blocks/{id}
+HttpResponse Node::block(const net::ServerRequest& request, const std::string& id, bool is_blinded) const {
     const Block* const found = block_of(id);
     const Object* object = found == nullptr ? nullptr : world_.desk.signed_block(found->root);
     if (object == nullptr) return net::make_error(404, "Block not found: no blocks found for " + id);
     std::optional<Object> altered;
     if (faults_.false_attestations) object = &altered.emplace(with_false_attestation(*found, *object));
     const ChainConfig& config = this->config();
-    const std::string fork = fork_at(config, config.epoch_of(found->slot)).name;
+    const Epoch epoch = config.epoch_of(found->slot);
+    const std::string fork = fork_at(config, epoch).name;
+    if (is_blinded && epoch < config.gloas_epoch) {
+        Object without_payload = signed_blinded(types_at(epoch), *object);
+        object = &altered.emplace(std::move(without_payload));
+    } else if (is_blinded && manners_.of(Quirk::kNoBlindedGloas) > 0) {
+        return net::make_error(manners_.of(Quirk::kNoBlindedGloas), "Gloas has no blinded blocks");
+    }
     HttpResponse response;
     if (wants_ssz(request) && !faults_.json_only) {
         response = ssz_reply(object->bytes);

@@ -57,6 +57,7 @@ struct Texts {
     std::optional<std::uint64_t> start_slot;
     std::optional<std::uint64_t> participation;
     std::optional<std::uint64_t> blobs;
+    bool transactions{false};
     std::uint64_t epochs_without_finality{0};
     std::uint64_t leak_speed{1};
 };
@@ -86,6 +87,7 @@ void add_scenario_options(CLI::App& app, Texts& texts) {
         ->check(CLI::Range(0, 1'000'000))
         ->capture_default_str();
     app.add_option("--blobs", texts.blobs, "number of blobs in every block")->check(CLI::Range(0, 128));
+    app.add_flag("--transactions", texts.transactions, "fill blocks with as many transactions as in the mainnet profile");
 }
 
 void add_chain_options(CLI::App& app, Texts& texts) {
@@ -211,6 +213,7 @@ Result<void> complete_scenario(ChainConfig& config, const Texts& texts) {
     config.participation = texts.participation.value_or(config.participation);
     config.epochs_without_finality = texts.epochs_without_finality;
     config.leak_speed = texts.leak_speed;
+    if (texts.transactions) config.transactions = true;
     if (texts.blobs) config.blobs = {*texts.blobs, 1};
     if (texts.start_slot || config.slot_ms != kMainnetSlotMs) config.mainnet_genesis = false;
     config.start_slot = Slot{texts.start_slot.value_or(config.mainnet ? kMainnetStartSlot : 0)};

@@ -118,6 +118,11 @@ constexpr QuirkRule kQuirkRules[] = {
     {Client::kPrysm, kAll, Quirk::kBlindedHeader, 1, "OffchainLabs/prysm c40b59a rpc/eth/beacon/handlers_gloas.go"},
     {Client::kPrysm, kNextRelease, Quirk::kBlindedHeader, 0, "ethereum/beacon-APIs 7a58b5a beacon-node-oapi.yaml"},
 
+    {Client::kPrysm, kAll, Quirk::kNoBlindedGloas, 500, "OffchainLabs/prysm c40b59a rpc/eth/beacon/handlers.go"},
+    {Client::kLodestar, kAll, Quirk::kNoBlindedGloas, 400, "twoeths/lodestar a4df2c4 api/impl/beacon/blocks/index.ts"},
+    {Client::kNimbus, kAll, Quirk::kNoBlindedGloas, 404,
+     "fremontfirstnotlast-netizen/nimbus-eth2 ec1b2ff rpc/rest_beacon_api.nim"},
+
     {Client::kLodestar, kAll, Quirk::kQuietStream, 1, "ChainSafe/lodestar 6de0736 api/src/beacon/server/events.ts"},
     {Client::kNimbus, kAll, Quirk::kQuietStream, 1, "status-im/nimbus-eth2 f54a036 rpc/rest_event_api.nim"},
 };

@@ -93,6 +93,8 @@ enum class Quirk : std::size_t {
     kBlockByGet,
     // The header required with an envelope. 1: Eth-Execution-Payload-Blinded. 0: Eth-Blob-Data-Included.
     kBlindedHeader,
+    // Status when a Gloas block is requested as a blinded block; 0: the ordinary block is served.
+    kNoBlindedGloas,
     // 1: the event stream sends no keep-alives.
     kQuietStream,
     kCount
