@@ -111,6 +111,7 @@ private:
     bool needs_committee_index_{false};      // in requests for attestation data, from Gloas on too
     std::optional<Slot> gloas_from_;         // by the node's own fork schedule
     std::optional<SteadyTime> told_of_malformed_events_;
+    SteadyTime full_blocks_until_{SteadyTime::min()};  // reading blinded ones has failed
 
     template <class T>
     Task<Result<T>> ask(const char* path, Result<T> (*decode)(std::string_view), SteadyTime deadline);
@@ -120,6 +121,7 @@ private:
     Task<Result<net::HttpResponse>> ask_either(net::HttpRequest request, SteadyTime deadline);
     Task<Result<net::HttpResponse>> ask_either(std::string path, SteadyTime deadline);
     Task<Result<net::HttpResponse>> ask_for_block(const BlockRequest& request, SteadyTime deadline);
+    Task<Result<ChainBlock>> read_block(std::string block_id, bool blinded, SteadyTime deadline);
     Task<Result<net::HttpResponse>> request_attestation_data(std::string path, Slot slot, SteadyTime deadline);
     // As SSZ, or as JSON to a node that doesn't take it; `request` has neither body nor type yet.
     Task<Result<BlockReceipt>> publish_object(net::HttpRequest request, const SignedObject& sent, SteadyTime deadline);
@@ -466,14 +468,34 @@ Task<Result<ProducedBlock>> HttpBeaconNode::produce_block(BlockRequest request, 
     co_return link_.decoded(path, std::move(produced));
 }
 
+// No caller needs the transactions, which are most of a block. Only the route for full blocks says that a block is missing: a
+// proxy, or Nimbus from Gloas on, responds to the other route with the same 404.
 Task<Result<ChainBlock>> HttpBeaconNode::block(std::string block_id, SteadyTime deadline) {
-    const std::string path = "/eth/v2/beacon/blocks/" + block_id;
+    constexpr Duration kFullBlocksFor = std::chrono::minutes{10};
+    const bool tries_blinded = clock_.steady() >= full_blocks_until_;
+    bool is_missing = false;
+    if (tries_blinded) {
+        Result<ChainBlock> blinded = co_await read_block(block_id, true, deadline);
+        if (blinded) co_return blinded;
+        is_missing = blinded.error().code == ErrorCode::kNotFound;
+        if (!is_missing) full_blocks_until_ = clock_.steady() + kFullBlocksFor;
+        if (blinded.error().code == ErrorCode::kTimeout) co_return blinded;
+    }
+    Result<ChainBlock> full = co_await read_block(std::move(block_id), false, deadline);
+    if (full && is_missing) full_blocks_until_ = clock_.steady() + kFullBlocksFor;
+    // From Gloas on, blocks have no payload.
+    if (full && full.value().fork >= ForkName::kGloas) full_blocks_until_ = SteadyTime::max();
+    co_return full;
+}
+
+Task<Result<ChainBlock>> HttpBeaconNode::read_block(std::string block_id, bool blinded, SteadyTime deadline) {
+    const std::string path = (blinded ? "/eth/v1/beacon/blinded_blocks/" : "/eth/v2/beacon/blocks/") + block_id;
     if (!types_) co_return no_types(path);
     Result<net::HttpResponse> response = co_await ask_either(path, deadline);
     if (!response) co_return response.error();
-    auto decode = [&response, types = types_] {
+    auto decode = [&response, types = types_, blinded] {
         const net::HttpResponse freed_here = std::move(response).value();
-        return decode_chain_block(freed_here, *types);
+        return decode_chain_block(freed_here, *types, blinded);
     };
     Result<ChainBlock> found = co_await offload(options_.workers, std::move(decode), WorkerPool::kMiddle);
     co_return link_.decoded(path, std::move(found));

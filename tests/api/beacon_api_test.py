@@ -24,6 +24,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 FOLDER = os.path.join(os.environ.get("HOLDFAST_SHARED", ""), "openapi", "beacon-APIs")
 BEACON = os.path.join(ROOT, "shared", "beacon")
 FORKS = ("electra", "fulu", "gloas")
+BLINDED_BLOCK = "/eth/v1/beacon/blinded_blocks/{block_id}"
 
 Request = namedtuple("Request", "method path template problems")
 
@@ -117,7 +118,7 @@ class Server(http.server.ThreadingHTTPServer):
             return 0
         if (method, template) == ("POST", "/eth/v1/beacon/states/{state_id}/validators"):
             return 405
-        if template == "/eth/v2/validator/duties/proposer/{epoch}":
+        if template in ("/eth/v2/validator/duties/proposer/{epoch}", BLINDED_BLOCK):
             return 404
         if OCTETS in headers.get("accept", ""):
             return 406
@@ -186,8 +187,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def answer(self, template, path, query, schema):
         fork = "fulu"
-        if template == "/eth/v2/beacon/blocks/{block_id}":
+        if template in ("/eth/v2/beacon/blocks/{block_id}", BLINDED_BLOCK):
             fork = path.rsplit("/", 1)[-1]
+            if (template, fork) == (BLINDED_BLOCK, "gloas"):  # the documents have no such block
+                return self.reply(404)
         elif template.endswith("validator/blocks/{slot}"):
             fork = "gloas" if "/v4/" in template else bytes.fromhex(query["graffiti"][0][2:]).decode().strip("\0")
         elif "payload" in template:
@@ -304,6 +307,9 @@ class BeaconApi(unittest.TestCase):
         self.assertIn(("GET", validators), calls[True])
         self.assertNotIn(("GET", validators), calls[False])
         self.assertIn(get("/eth/v1/validator/duties/proposer/{epoch}"), calls[True])
+        full_blocks = {old: {request.path.rsplit("/", 1)[-1] for request in server.requests if request.path.startswith("/eth/v2/beacon/blocks/")}
+                       for old, (server, _) in self.runs.items()}
+        self.assertEqual(full_blocks, {False: {"gloas"}, True: set(FORKS)})
         for template in ("/eth/v2/beacon/blocks", "/eth/v2/beacon/blinded_blocks", "/eth/v1/beacon/execution_payload_envelopes"):
             self.assertIn(("POST", template), calls[False])
             self.assertIn(("POST", template), calls[True])

@@ -4,7 +4,7 @@ import json
 from harness import http_json
 from harness.cluster import Primary
 from harness.pair import moves
-from harness.rig import FINALIZING, RigTest, check_of
+from harness.rig import FINALIZING, RigTest, check_of, slow_blocks
 
 
 class FalseSlashing(RigTest):
@@ -126,7 +126,7 @@ class MigrationWithLodestar(RigTest):
         self.migrate(export_in=20, start_in=26).process.wait_line("signed in epoch 2", 60)
 
     def test_liveness_without_blocks_postpones_the_start(self) -> None:
-        self.chain.faults(0, path_latency_ms={"/eth/v2/beacon/blocks/": 100_000})
+        self.chain.faults(0, path_latency_ms=slow_blocks(100_000))
         successor = self.migrate(export_in=20, start_in=26).process
         self.assertEqual(successor.wait(120), 1)
         self.assertIn("cannot be checked yet", successor.printed())

@@ -10,7 +10,7 @@ from harness.cluster import Instance
 from harness.http_server import Handler, Server
 from harness.pair import Secondary
 from harness.processes import run_program
-from harness.rig import FEE_RECIPIENT, NO_DETECTION, TIMEOUT, RigTest, check_of
+from harness.rig import FEE_RECIPIENT, NO_DETECTION, TIMEOUT, RigTest, check_of, slow_blocks
 from harness.split_pair import EPOCH, START, hold_of, set_branch, signed_sources
 from harness.webhook import Receiver
 
@@ -222,7 +222,7 @@ class InvalidMajority(SplitTest):
         self.split(1)
         self.until(31)
         self.chain.faults(0, syncing=True, refuses_duties=True)
-        self.chain.faults(1, path_latency_ms={"v2/beacon/blocks": 5000})
+        self.chain.faults(1, path_latency_ms=slow_blocks(5000))
         self.until(32)
         self.secondary.start()
         self.assert_held(32, 44)
@@ -536,14 +536,14 @@ class UnreadableBlocks(SplitTest):
 
     def wait_for_the_alarm(self) -> None:
         self.until(24)
-        self.chain.faults(0, path_latency_ms={"v2/beacon/blocks": 100_000})
+        self.chain.faults(0, path_latency_ms=slow_blocks(100_000))
         self.chain.faults(1, stuck=True)
         self.assert_attests(24, 31)
         self.until(39)
         self.assertEqual((hold_of(self.primary), self.notified()), ("none", []))
         self.assert_held(32, 43)
         self.assertEqual((hold_of(self.primary), self.notified()), ("critical", ["critical"]))
-        self.assertIn("/eth/v2/beacon/blocks/", check_of(self.primary.health(), "chain_split")["detail"])
+        self.assertRegex(check_of(self.primary.health(), "chain_split")["detail"], "/beacon/(blinded_)?blocks/")
         self.assertIn("HELD", self.secondary.status()["verdict"]["signing_text"])
 
     def test_a_passed_test_ends_the_wait_but_silence_and_a_restart_do_not(self) -> None:
@@ -589,7 +589,7 @@ class OrdinaryFaults(SplitTest):
     def test_a_slow_test_only_delays_attestations(self) -> None:
         self.branch(0, participation=80)
         self.until(24)
-        self.chain.faults(0, path_latency_ms={"beacon/headers": 2500, "v2/beacon/blocks": 2500})
+        self.chain.faults(0, path_latency_ms={"beacon/headers": 2500, **slow_blocks(2500)})
         self.chain.faults(1, stuck=True)
         self.assert_attests(24, 42)
         self.assert_never_held()
@@ -662,7 +662,7 @@ class OrdinaryFaults(SplitTest):
 
     def test_an_idle_pair_sends_and_reads_nothing_more(self) -> None:
         def block_requests() -> int:
-            return sum(count for path, count in self.chain.status()["nodes"][1]["requests"].items() if "/blocks/" in path)
+            return sum(count for path, count in self.chain.status()["nodes"][1]["requests"].items() if "blocks/" in path)
 
         def heartbeat() -> set[str]:
             heard = http_json.get(self.protectors[0].url + "/v1/instances", headers=cluster)["heard"]

@@ -4,7 +4,7 @@ from pathlib import Path
 
 from harness.cluster import Primary, Protector
 from harness.processes import free_port, wait_until
-from harness.rig import FINALIZING, NO_DETECTION, TIMEOUT, RigTest
+from harness.rig import FINALIZING, NO_DETECTION, TIMEOUT, RigTest, slow_blocks
 
 
 class OneMachine(RigTest):
@@ -45,7 +45,7 @@ class NodesThatHangOnBlocks(OneMachine):
         self.chain.time.wait_slot(self.chain.time.first_slot(1) - 2)
         self.primary.kill()
         for node in range(self.nodes):
-            self.chain.faults(node, path_latency_ms={"v2/beacon/blocks/": 60 * self.slot_ms})
+            self.chain.faults(node, path_latency_ms=slow_blocks(60 * self.slot_ms))
         self.chain.time.wait_slot(self.chain.time.first_slot(2) + 1)
         self.primary.start()
 

@@ -28,6 +28,11 @@ def check_of(health: dict[str, Any], name: str) -> dict[str, Any]:
     return next((check for check in health["checks"] if check["name"] == name), {"ok": None, "detail": ""})
 
 
+def slow_blocks(ms: int) -> dict[str, int]:
+    """For the fault `path_latency_ms`: both routes that return a block."""
+    return {"/eth/v2/beacon/blocks/": ms, "/eth/v1/beacon/blinded_blocks/": ms}
+
+
 class Rig:
     """The attributes are settings: a test overrides them in its class, and a benchmark passes them to start_rig()."""
 

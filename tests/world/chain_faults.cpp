@@ -115,7 +115,9 @@ sim::Faults ChainFaults::faults_of(std::size_t node) const {
             case kSlow: faults.latency_ms = std::max(faults.latency_ms, fault.amount); break;
             case kSlowData: faults.path_latency_ms["/attestation_data"] = fault.amount; break;
             case kSlowHeaders: faults.path_latency_ms["/beacon/headers"] = fault.amount; break;
-            case kSlowBlocks: faults.path_latency_ms["/beacon/blocks/"] = fault.amount; break;
+            case kSlowBlocks:
+                faults.path_latency_ms["/beacon/blocks/"] = faults.path_latency_ms["/beacon/blinded_blocks/"] = fault.amount;
+                break;
             case kNoEvents: faults.no_events = true; break;
             case kNoGossip: faults.gossip_loss_percent = 100; break;
             case kPartialGossip: faults.gossip_loss_percent = std::max(faults.gossip_loss_percent, fault.amount); break;

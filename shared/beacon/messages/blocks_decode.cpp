@@ -63,11 +63,13 @@ Result<ProducedBlock> decode_produced_block(net::HttpResponse response, const Bl
     return block;
 }
 
-Result<ChainBlock> decode_chain_block(const net::HttpResponse& response, const ethereum::TypeTable& types) {
+Result<ChainBlock> decode_chain_block(const net::HttpResponse& response, const ethereum::TypeTable& types, bool blinded) {
     HOLDFAST_TRY(const ResponseReader reader, ResponseReader::read(response));
     ChainBlock block;
     HOLDFAST_TRY(block.fork, reader.fork(types));
-    HOLDFAST_TRY(block.object, reader.object(types.of(block.fork).signed_block));
+    const BlockTypes& of_fork = types.of(block.fork);
+    HOLDFAST_TRY(block.object,
+                 reader.object(blinded && of_fork.signed_blinded_block ? of_fork.signed_blinded_block : of_fork.signed_block));
     return block;
 }
 

@@ -13,6 +13,8 @@ namespace holdfast::beacon {
 [[nodiscard]] Result<ProducedBlock> decode_produced_block(net::HttpResponse response, const BlockRequest& request,
                                                           const ethereum::TypeTable& types);
 // kMalformed for forks before Electra.
-[[nodiscard]] Result<ChainBlock> decode_chain_block(const net::HttpResponse& response, const ethereum::TypeTable& types);
+// `blinded`: the response is from the route for blinded blocks, where some clients serve ordinary blocks from Gloas on.
+[[nodiscard]] Result<ChainBlock> decode_chain_block(const net::HttpResponse& response, const ethereum::TypeTable& types,
+                                                    bool blinded = false);
 
 }  // namespace holdfast::beacon

@@ -64,10 +64,10 @@ enum class BlockReceipt { kTaken, kSentOn };
 // POST /eth/v1/beacon/execution_payload_envelopes: signed_envelope_contents
 struct SignedEnvelope : SignedObject {};
 
-// GET /eth/v2/beacon/blocks/{block_id}
+// GET /eth/v1/beacon/blinded_blocks/{block_id} or /eth/v2/beacon/blocks/{block_id}
 struct ChainBlock {
     ethereum::ForkName fork{};
-    ethereum::schema::Object object;  // signed_block
+    ethereum::schema::Object object;  // signed_blinded_block or signed_block: do not read its payload
 };
 
 }  // namespace holdfast::beacon

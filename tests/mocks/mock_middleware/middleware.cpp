@@ -116,7 +116,8 @@ Task<HttpResponse> Middleware::proxy(std::size_t node, HttpRequest request) {
     request.url = rename_keys(std::move(request.url), validator_keys_);
     request.body = rename_keys(std::move(request.body), validator_keys_);
     const bool proposers = request.url.find("/duties/proposer/") != std::string::npos;
-    const bool block = request.url.find("/beacon/blocks/") != std::string::npos;
+    const bool block = request.url.find("/beacon/blocks/") != std::string::npos ||
+                       request.url.find("/beacon/blinded_blocks/") != std::string::npos;
     HttpResponse response = co_await forward(std::move(request));
     // As Charon 1.11 responded: its proxy hides the status of errors, and its duties cache holds only the cluster's proposers.
     if (block && !response.ok()) co_return net::make_error(500, "Internal server error");

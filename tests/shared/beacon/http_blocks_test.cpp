@@ -460,20 +460,82 @@ TEST_F(MinimalBlocksTest, RecordedBlockOfTheChain) {
 
 // --- blocks of the chain ---
 
-TEST_F(HttpBlocksTest, BlocksOfTheChainOfEachForkInBothForms) {
+class ChainBlocksTest : public HttpBlocksTest {
+protected:
+    static constexpr const char* kBlinded = "/eth/v1/beacon/blinded_blocks/0x12";
+    static constexpr const char* kFull = "/eth/v2/beacon/blocks/0x12";
+    using Paths = std::vector<std::string>;
+
+    void serve(const HttpResponse& blinded, const HttpResponse& full) {
+        answer = [blinded, full](const ServerRequest& asked) { return Reply{asked.path == kBlinded ? blinded : full}; };
+    }
+    // Returns the paths that were requested.
+    Paths read(const std::optional<Object>& expected) {
+        requests.clear();
+        const auto block = run(node->block("0x12", soon()));
+        EXPECT_EQ(block ? std::optional{block.value().object} : std::nullopt, expected);
+        error = block ? std::nullopt : std::optional{block.error().code};
+        Paths paths;
+        for (const ServerRequest& asked : requests) paths.push_back(asked.path);
+        return paths;
+    }
+    void forget_failures() {
+        node = make_http_beacon_node(*client, clock, shown, options);
+        node->use_types(types);
+    }
+
+    Object full_block = default_object(of(ForkName::kFulu).signed_block);
+    Object blinded_block = default_object(of(ForkName::kFulu).signed_blinded_block);
+    HttpResponse not_found = net::make_error(404, "Block not found");
+    std::optional<ErrorCode> error;
+};
+
+TEST_F(ChainBlocksTest, BlocksOfEachForkAreReadWithoutTransactionsInBothForms) {
     for (const ForkName fork : {ForkName::kElectra, ForkName::kFulu, ForkName::kGloas}) {
-        const Object object = default_object(of(fork).signed_block);
-        Said said;
-        said.fork = to_string(fork);
+        const Object object = default_object(fork == ForkName::kGloas ? of(fork).signed_block : of(fork).signed_blinded_block);
+        const Said said{.fork = std::string{to_string(fork)}};
         for (const bool as_json : {false, true}) {
-            answer_always(as_json ? json(object, said) : ssz(object, said));
-            const auto block = run(node->block("0x12", soon()));
-            ASSERT_TRUE(block.has_value()) << block.error().message;
-            EXPECT_EQ(block.value().fork, fork);
-            EXPECT_EQ(block.value().object, object);
+            serve(as_json ? json(object, said) : ssz(object, said), not_found);
+            EXPECT_EQ(read(object), Paths{kBlinded});
+            EXPECT_EQ(run(node->block("0x12", soon())).value().fork, fork);
         }
     }
-    EXPECT_EQ(requests.back().message.url, "/eth/v2/beacon/blocks/0x12");
+}
+
+TEST_F(ChainBlocksTest, FullBlocksOfEachForkAreReadInBothForms) {
+    for (const ForkName fork : {ForkName::kElectra, ForkName::kFulu, ForkName::kGloas}) {
+        const Object object = default_object(of(fork).signed_block);
+        const Said said{.fork = std::string{to_string(fork)}};
+        for (const bool as_json : {false, true}) {
+            serve(not_found, as_json ? json(object, said) : ssz(object, said));
+            EXPECT_EQ(read(object).back(), kFull);
+        }
+    }
+}
+
+TEST_F(ChainBlocksTest, ANodeWithoutUsableBlindedBlocksIsAskedForFullOnes) {
+    for (const HttpResponse& failure :
+         {not_found, net::make_error(400, "not available"), net::make_error(403, "blocked"),
+          net::make_error(500, "cannot convert"), json(full_block), net::make_response(200, "text/html", "<html>")}) {
+        forget_failures();
+        serve(failure, ssz(full_block));
+        EXPECT_EQ(read(full_block), (Paths{kBlinded, kFull})) << failure.body;
+        EXPECT_EQ(read(full_block), Paths{kFull}) << failure.body;
+    }
+}
+
+TEST_F(ChainBlocksTest, AMissingBlockDoesNotEndTheUseOfBlindedOnes) {
+    serve(not_found, not_found);
+    EXPECT_EQ(read(std::nullopt), (Paths{kBlinded, kFull}));
+    EXPECT_EQ(error, ErrorCode::kNotFound);
+    serve(ssz(blinded_block), ssz(full_block));
+    EXPECT_EQ(read(blinded_block), Paths{kBlinded});
+}
+
+TEST_F(ChainBlocksTest, OnlyTheRouteForFullBlocksSaysThatOneIsMissing) {
+    serve(not_found, net::make_error(503, "syncing"));
+    read(std::nullopt);
+    EXPECT_EQ(error, ErrorCode::kUnavailable);
 }
 
 TEST_F(HttpBlocksTest, ABlockOfAnUnverifiedChainIsUnavailable) {
