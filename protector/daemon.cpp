@@ -12,6 +12,7 @@
 #include "shared/base/output.hpp"
 #include "shared/base/random.hpp"
 #include "shared/base/systemd.hpp"
+#include "shared/base/tick.hpp"
 #include "shared/net/listener_limits.hpp"
 #include "shared/protection/admin/link_probe.hpp"
 #include "shared/protection/interchange.hpp"
@@ -140,8 +141,10 @@ Result<void> Daemon::start(std::optional<protection::RejoinPlan> plan) {
     membership_.emplace(identity(), *store_, clock_);
     service_.emplace(Service::Parts{*store_, *membership_, clock_, workers_, metrics_, refusals_, certificates_,
                                     options_.tls.has_value(), [this](const std::string& name) { peers_->called_by(name); },
-                                    std::move(disputes), std::move(halts)});
-    peers_.emplace(Peers::Parts{clock_, *http_, *membership_, refusals_, metrics_});
+                                    std::move(disputes), std::move(halts), [this] { return certificate_sync_.tag(); }});
+    peers_.emplace(
+        Peers::Parts{clock_, *http_, *membership_, refusals_, metrics_,
+                     [this](const std::string& url, const std::string& tag) { certificate_sync_.on_tag(url, tag); }});
     following_.emplace(MembershipSync::Dependencies{clock_, *http_, *membership_, *store_});
     add_store_metrics(metrics_, *store_, *membership_);
     serve();
@@ -243,7 +246,7 @@ Task<void> Daemon::maintain() {
     protection::Tenure tenure = store_->facts().tenure;
     for (;;) {
         co_await membership_->maintain();
-        co_await sleep_for(clock_, kMaintenancePause);
+        co_await sleep_until(clock_, next_aligned_tick(clock_.steady(), kMaintenancePause));
         notify_watchdog();
         const protection::Tenure tenure_now = store_->facts().tenure;
         if (tenure_now != tenure) log_info("Now in force: {}", describe(tenure_now));
@@ -262,7 +265,7 @@ Task<void> Daemon::maintain() {
 // On a worker, because stat() can block on a network file system. maintain() logs the change of state.
 Task<void> Daemon::watch_files(DatabaseFiles files) {
     for (;;) {
-        co_await sleep_for(clock_, kMaintenancePause);
+        co_await sleep_until(clock_, next_aligned_tick(clock_.steady(), kMaintenancePause));
         auto work = [files] { return files.find_lost(); };
         const std::string lost = co_await workers_.run(std::move(work));
         membership_->set_lost_file(lost);

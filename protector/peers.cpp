@@ -6,6 +6,7 @@
 
 #include "protector/member_call.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/tick.hpp"
 #include "shared/protection/wire.hpp"
 
 namespace holdfast::protector {
@@ -19,7 +20,7 @@ constexpr Duration kAnswerTime = std::chrono::seconds{2};
 
 }  // namespace
 
-Peers::Peers(Parts parts) : parts_{parts} {
+Peers::Peers(Parts parts) : parts_{std::move(parts)} {
     const Membership& self = parts_.membership;
     std::vector<protection::ClusterMember> members = self.cluster().members;
     if (const auto& before = self.succession().memory().before) {
@@ -46,7 +47,7 @@ Task<void> Peers::follow(Peer& peer) {
         const protection::Position position = answer ? answer.value().position : parts_.membership.seen_of(peer.member.name);
         co_await parts_.membership.note_peer(peer.member.name, position);
         if (peer.heard) {
-            co_await sleep_for(parts_.clock, kPause);
+            co_await sleep_until(parts_.clock, next_aligned_tick(parts_.clock.steady(), kPause));
         } else {
             co_await news_.wait_until(parts_.clock, parts_.clock.steady() + kPause);
         }
@@ -65,7 +66,7 @@ std::vector<PeerSeen> Peers::seen() const {
     return all;
 }
 
-Task<Result<PeerAnswer>> Peers::exchange(const Peer& peer) {
+Task<Result<PeerAnswer>> Peers::exchange(Peer& peer) {
     Membership& self = parts_.membership;
     const std::string& name = peer.member.name;
     Result<PeerAnswer> answer = failure(ErrorCode::kUnavailable, "it has left this cluster");
@@ -79,13 +80,14 @@ Task<Result<PeerAnswer>> Peers::exchange(const Peer& peer) {
     co_return co_await exchange_in(peer, id);
 }
 
-Task<Result<PeerAnswer>> Peers::exchange_in(const Peer& peer, protection::ClusterId cluster) {
+Task<Result<PeerAnswer>> Peers::exchange_in(Peer& peer, protection::ClusterId cluster) {
     Membership& self = parts_.membership;
     net::HttpRequest request = member_request("POST", peer.member.url + "/v1/peers", cluster, self.member());
     request.headers.push_back({"content-type", std::string{protection::kJsonType}});
     request.headers.push_back({std::string{protection::kSeenHeader}, to_string(self.seen_of(peer.member.name))});
     request.body = protection::render(protection::PeerRequest{self.head(cluster), self.position()});
-    auto sent = co_await parts_.http.send(std::move(request), parts_.clock.steady() + kAnswerTime);
+    request.patient = peer.heard;
+    auto sent = co_await peer.requests.send(parts_.http, std::move(request), parts_.clock.steady() + kAnswerTime);
     if (!sent) co_return sent.error();
     if (!sent.value().ok()) co_return not_ok(sent.value());
     HOLDFAST_CO_TRY(PeerAnswer answer, protection::parse_peer_answer(sent.value().body));
@@ -94,6 +96,7 @@ Task<Result<PeerAnswer>> Peers::exchange_in(const Peer& peer, protection::Cluste
         parts_.refusals.note(Refusal::kNode, peer.member.url, right_node.error().message);
         co_return right_node.error();
     }
+    if (parts_.on_certificates) parts_.on_certificates(peer.member.url, answer.certificates);
     // It answers in a cluster when it has followed there; it may be about to leave it for the next one.
     if (cluster == self.cluster_id()) co_await self.on_heard(peer.member.name);
     co_return answer;

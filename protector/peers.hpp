@@ -2,6 +2,7 @@
 // they have seen it: that is how a restored backup, a snapshot or a wrong --init is noticed, before it votes.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,7 @@
 #include "shared/base/task_group.hpp"
 #include "shared/base/time.hpp"
 #include "shared/net/http_client.hpp"
+#include "shared/net/tagged_exchange.hpp"
 
 namespace holdfast::protector {
 
@@ -30,6 +32,8 @@ public:
         Membership& membership;
         Refusals& refusals;
         Metrics& metrics;
+        // Gets a peer's URL and PeerAnswer::certificates. May be empty.
+        std::function<void(const std::string& url, const std::string& tag)> on_certificates{};
     };
     explicit Peers(Parts parts);
 
@@ -46,6 +50,7 @@ private:
         Gauge up;
         bool heard{false};
         bool failed{false};
+        net::TaggedClient requests{};
     };
 
     Parts parts_;
@@ -54,8 +59,8 @@ private:
 
     Task<void> follow(Peer& peer);
     // In the newest cluster; or, while it does not vote there, in the one before.
-    Task<Result<protection::PeerAnswer>> exchange(const Peer& peer);
-    Task<Result<protection::PeerAnswer>> exchange_in(const Peer& peer, protection::ClusterId cluster);
+    Task<Result<protection::PeerAnswer>> exchange(Peer& peer);
+    Task<Result<protection::PeerAnswer>> exchange_in(Peer& peer, protection::ClusterId cluster);
     // Returns whether the peer is fit to confirm this protector.
     bool take(Peer& peer, const Result<protection::PeerAnswer>& answer);
     Task<void> confirm(const Peer& peer, protection::PeerAnswer answer);

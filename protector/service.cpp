@@ -43,11 +43,17 @@ Task<net::Reply> Service::answer(net::ServerRequest request) {
     }
     const auto found = find_route(request.message.method, request.path, request.query);
     if (const auto* none = std::get_if<NoRoute>(&found)) co_return no_route(*none);
+    const Route& route = *std::get<const Route*>(found);
+    const bool is_repeated = route.call == Call::kBeat || route.call == Call::kPeers;
+    std::optional<net::TaggedServer::Asked> asked = is_repeated ? tags_.expand(request) : net::TaggedServer::Asked{};
+    if (!asked) co_return net::TaggedServer::unknown_tag();
     Client client = make_client(parts_.tls, request.common_name, request.peer);
-    Question question{*std::get<const Route*>(found), std::move(client), std::move(request)};
+    Question question{route, std::move(client), std::move(request), {}, !asked->has.empty()};
     Refused refused = refuse(question);
     if (refused) co_return std::move(*refused);
     HttpResponse response = co_await perform(question);
+    tags_.shorten(*asked, response);
+    response.headers.insert(response.headers.end(), question.untagged.begin(), question.untagged.end());
     co_return response;
 }
 

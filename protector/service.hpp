@@ -20,6 +20,7 @@
 #include "shared/base/worker_pool.hpp"
 #include "shared/net/certificate_watch.hpp"
 #include "shared/net/http_server.hpp"
+#include "shared/net/tagged_exchange.hpp"
 #include "shared/protection/messages.hpp"
 #include "shared/protection/reports/shutdown_notices.hpp"
 #include "shared/protection/witness.hpp"
@@ -41,6 +42,7 @@ public:
         std::function<void(const std::string&)> on_peer_call;  // another member has asked us; may be empty
         StoredDisputes disputes{};
         StoredHalts halts{};
+        std::function<std::string()> certificates_tag{[] { return std::string{}; }};
     };
     explicit Service(Parts parts);
 
@@ -64,7 +66,9 @@ private:
         const Route& route;
         Client client;
         net::ServerRequest request;
-        protection::ClusterId cluster{};    // of this member's clusters the one that is asked
+        protection::ClusterId cluster{};  // of this member's clusters the one that is asked
+        bool uses_tags{false};
+        net::Headers untagged{};            // headers of the response that are sent even if its body is unchanged
         [[nodiscard]] bool octets() const;  // is the body in that form?
         [[nodiscard]] std::string& body() { return request.message.body; }
         // Who asks: the certificate's name, or without TLS what the head says.
@@ -79,6 +83,7 @@ private:
     protection::ShutdownNotices shutdowns_;
     ConnectedClients clients_;
     Twins twins_;
+    net::TaggedServer tags_;                      // of heartbeats and peers
     std::pair<std::string, SteadyTime> refusal_;  // StatusAnswer::refusal, and when it expires
     DisputeStore disputes_{std::move(parts_.disputes), parts_.workers};
     HaltStore halts_{std::move(parts_.halts), parts_.store, parts_.membership, parts_.workers};

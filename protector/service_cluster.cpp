@@ -74,7 +74,11 @@ Service::Answer Service::beat(Question& question) {
     if (request.well) shutdowns_.on_working(protection::common_name(protection::Role::kInstance, name), request.on_duty, now);
     heartbeats_.on_beat({name, request.head.generation, request.on_duty, request.well, head, split}, now, question.request.peer,
                         request.head.request_id);
-    co_return json_response(render(protection::HeartbeatAnswer{answer_head(request.head.request_id), heartbeats_.heard(now)}));
+    const protection::HeartbeatAnswer answer{answer_head(request.head.request_id), heartbeats_.heard(now),
+                                             parts_.certificates_tag()};
+    if (!question.uses_tags) co_return json_response(render(answer));
+    question.untagged.push_back({std::string{protection::kAgesHeader}, render_ages(answer)});
+    co_return json_response(render_without_ages(answer));
 }
 
 Service::Answer Service::resume(Question& question) {
@@ -144,6 +148,7 @@ Service::Answer Service::peers(Question& question) {
     answer.bound = membership.loss_bound();
     answer.restart_bound = membership.restart_bound();
     answer.slot = membership.now().slot;
+    answer.certificates = parts_.certificates_tag();
     const std::string place = place_of(question.request.message, question.client.address);
     answer.twin = twins_.note(name, place, parts_.clock.steady()).value_or("");
     co_return json_response(render(answer));

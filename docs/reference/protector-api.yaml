@@ -197,7 +197,7 @@ paths:
     post:
       operationId: beat
       summary: Send a heartbeat
-      description: For instances. Heartbeats are kept in memory only.
+      description: For instances. Heartbeats are kept in memory only. protector-api.md, "Tags", describes a shorter form.
       x-roles: [instance]
       x-any-time: true
       parameters:
@@ -849,7 +849,9 @@ paths:
     post:
       operationId: exchangePositions
       summary: Exchange positions
-      description: For protectors. `instance` is the caller's name. A name that is not a peer in this cluster gets 403.
+      description: >-
+        For protectors. `instance` is the caller's name. A name that is not a peer in this cluster gets 403. protector-api.md,
+        "Tags", describes a shorter form.
       x-roles: [member]
       x-any-time: true
       parameters:
@@ -1407,6 +1409,9 @@ components:
       type: object
       required: [node, request_id, generation, holder, since, position, heard]
       properties:
+        certificates:
+          description: With TLS, the ETag of `/peer-certificates.pem`, without its quotes.
+          type: string
         node:
           $ref: '#/components/schemas/Name'
         request_id:
@@ -1632,6 +1637,9 @@ components:
       type: object
       required: [node, position, seen_of_you, rejoining]
       properties:
+        certificates:
+          description: With TLS, the ETag of `/peer-certificates.pem`, without its quotes.
+          type: string
         node:
           $ref: '#/components/schemas/Name'
         position:

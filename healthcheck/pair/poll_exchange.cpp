@@ -5,11 +5,12 @@
 
 namespace holdfast::healthcheck {
 
+using net::kHasHeader;
+using net::kTagHeader;
+
 namespace {
 
 constexpr const char* kReportHeader = "holdfast-report";
-constexpr const char* kTagHeader = "holdfast-tag";  // identifies the sender's state
-constexpr const char* kHasHeader = "holdfast-has";  // the tag of the receiver's state that the sender has
 
 // The other side only echoes a tag, so the two need not use the same hash.
 std::string tag_of(const std::string& state) { return std::to_string(std::hash<std::string>{}(state)); }

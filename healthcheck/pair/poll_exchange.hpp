@@ -7,11 +7,12 @@
 
 #include "healthcheck/pair/report.hpp"
 #include "shared/net/http.hpp"
+#include "shared/net/tagged_exchange.hpp"
 
 namespace holdfast::healthcheck {
 
 // The status of a response whose document and report are those that the request named.
-inline constexpr int kPollUnchanged = 204;
+inline constexpr int kPollUnchanged = net::kUnchanged;
 
 // For a secondary that is still starting. Its report has no `poller`, so failover ignores it.
 void add_startup_report(net::Headers& request, const PairReport& ours);

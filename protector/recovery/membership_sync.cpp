@@ -5,6 +5,7 @@
 
 #include "protector/member_call.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/tick.hpp"
 #include "shared/protection/messages.hpp"
 #include "shared/protection/rules.hpp"
 #include "shared/protection/wire.hpp"
@@ -44,16 +45,20 @@ Task<void> MembershipSync::run() {
             }
             co_await group.join();
         }
-        co_await sleep_for(dependencies_.clock, kFollowPause);
+        const Duration pause = dependencies_.membership.succession().memory().before ? kFollowPause : 2 * kFollowPause;
+        co_await sleep_until(dependencies_.clock, next_aligned_tick(dependencies_.clock.steady(), pause));
     }
 }
 
 Task<void> MembershipSync::confirm_late() {
     for (;;) {
         std::vector<std::string> peers = dependencies_.membership.late_confirmers();
-        const Duration pause = peers.empty() ? 2 * kFollowPause : dependencies_.membership.cluster().chain.slot_duration;
-        if (!peers.empty()) co_await replace_restart_bound(std::move(peers));
-        co_await sleep_for(dependencies_.clock, pause);
+        if (peers.empty()) {
+            co_await sleep_until(dependencies_.clock, next_aligned_tick(dependencies_.clock.steady(), 2 * kFollowPause));
+            continue;
+        }
+        co_await replace_restart_bound(std::move(peers));
+        co_await sleep_for(dependencies_.clock, dependencies_.membership.cluster().chain.slot_duration);
     }
 }
 

@@ -7,7 +7,6 @@
 #include <tuple>
 #include <utility>
 
-#include "shared/base/assert.hpp"
 #include "shared/base/file.hpp"
 #include "shared/net/client_tls.hpp"
 #include "shared/net/openssl.hpp"
@@ -16,13 +15,6 @@ namespace holdfast::net {
 
 namespace {
 
-std::array<std::uint8_t, 32> fingerprint_of(const X509* certificate) {
-    std::array<std::uint8_t, 32> digest{};
-    const int done = X509_digest(certificate, EVP_sha256(), digest.data(), nullptr);
-    HOLDFAST_ASSERT(done == 1);
-    return digest;
-}
-
 // Earlier releases recorded no peers, so a replacement may not list the keys that they issued. Only for those do dates decide.
 bool is_unlisted_predecessor(const CertificateRecord& record, const CertificateRecord& replacement) {
     return !record.has_comment && record.common_name == replacement.common_name && record.starts < replacement.starts &&
@@ -30,6 +22,8 @@ bool is_unlisted_predecessor(const CertificateRecord& record, const CertificateR
 }
 
 }  // namespace
+
+bool PeerCertificates::ByContent::operator()(const X509* left, const X509* right) const { return X509_cmp(left, right) < 0; }
 
 PeerCertificates::PeerCertificates(TlsFiles files, std::function<void()> on_change)
     : files_{std::move(files)}, on_change_{std::move(on_change)} {}
@@ -44,7 +38,7 @@ void PeerCertificates::refresh() {
     if (authorities.empty()) return;
     stamps_ = std::move(stamps);
     authorities_.assign(std::make_move_iterator(authorities.begin()), std::make_move_iterator(authorities.end()));
-    for (auto& [fingerprint, entry] : entries_) entry.trusted = is_signed(entry.certificate.get());
+    for (auto& [certificate, entry] : entries_) entry.trusted = is_signed(entry.certificate.get());
     if (const Result<std::string> own = read_file(files_.certificate_file, kBytesMax)) add_signed(own.value());
     update();
 }
@@ -57,7 +51,7 @@ void PeerCertificates::merge(std::string_view text) {
 }
 
 const CertificateRecord& PeerCertificates::observe(X509* certificate) {
-    if (const auto known = entries_.find(fingerprint_of(certificate)); known != entries_.end()) return known->second.record;
+    if (const auto known = entries_.find(certificate); known != entries_.end()) return known->second.record;
     refresh();
     const Entry& entry = add(certificate, is_signed(certificate));
     update();
@@ -66,7 +60,7 @@ const CertificateRecord& PeerCertificates::observe(X509* certificate) {
 
 KeyIds PeerCertificates::keys_of(std::string_view common_name) const {
     KeyIds keys;
-    for (const auto& [fingerprint, entry] : entries_) {
+    for (const auto& [certificate, entry] : entries_) {
         if (!entry.trusted || entry.record.common_name != common_name) continue;
         keys.insert(entry.record.key);
         keys.insert(entry.record.replaced_keys.begin(), entry.record.replaced_keys.end());
@@ -85,7 +79,7 @@ bool PeerCertificates::is_signed(X509* certificate) const {
 const PeerCertificates::Entry& PeerCertificates::add(X509* certificate, bool trusted) {
     X509_up_ref(certificate);
     Entry entry{X509Owner{certificate}, CertificateRecord::of(certificate), trusted};
-    return entries_.try_emplace(fingerprint_of(certificate), std::move(entry)).first->second;
+    return entries_.try_emplace(certificate, std::move(entry)).first->second;
 }
 
 // Known certificates are skipped as text, because parsing is slow.
@@ -103,7 +97,7 @@ void PeerCertificates::add_signed(std::string_view text) {
 void PeerCertificates::update() {
     replaced_.clear();
     replacements_.clear();
-    for (const auto& [fingerprint, entry] : entries_) {
+    for (const auto& [certificate, entry] : entries_) {
         if (!entry.trusted || !entry.record.is_replacement) continue;
         replacements_.emplace(entry.record.key, entry.record.common_name);
         replaced_.insert(entry.record.replaced_keys.begin(), entry.record.replaced_keys.end());
@@ -112,13 +106,14 @@ void PeerCertificates::update() {
         }
     }
     const std::string before = std::exchange(pem_, render());
+    tag_ = std::to_string(std::hash<std::string>{}(pem_));
     if (pem_ != before && on_change_) on_change_();
 }
 
 std::string PeerCertificates::render() const {
     constexpr std::size_t kKeysPerNameMax = 16;
     std::vector<const CertificateRecord*> records;
-    for (const auto& [fingerprint, entry] : entries_) {
+    for (const auto& [certificate, entry] : entries_) {
         if (entry.trusted) records.push_back(&entry.record);
     }
     std::ranges::sort(records, std::greater{}, [](const CertificateRecord* record) {

@@ -4,8 +4,6 @@
 
 #include <openssl/types.h>
 
-#include <array>
-#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -40,6 +38,8 @@ public:
     [[nodiscard]] const std::map<std::string, std::string>& replacements() const { return replacements_; }
     // What to store and pass on: all replacements, and the latest 16 other keys of each name.
     [[nodiscard]] const std::string& pem() const { return pem_; }
+    // A hash of pem().
+    [[nodiscard]] const std::string& tag() const { return tag_; }
 
 private:
     struct Entry {
@@ -47,15 +47,19 @@ private:
         CertificateRecord record;
         bool trusted{false};
     };
+    struct ByContent {
+        bool operator()(const X509* left, const X509* right) const;
+    };
 
     TlsFiles files_;
     std::function<void()> on_change_;
     std::string stamps_;
     std::vector<std::shared_ptr<X509>> authorities_;
-    std::map<std::array<std::uint8_t, 32>, Entry> entries_;  // by fingerprint; never erased
+    std::map<const X509*, Entry, ByContent> entries_;  // never erased
     KeyIds replaced_;
     std::map<std::string, std::string> replacements_;
     std::string pem_;
+    std::string tag_{"0"};
 
     [[nodiscard]] bool is_signed(X509* certificate) const;
     const Entry& add(X509* certificate, bool trusted);

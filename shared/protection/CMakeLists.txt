@@ -1,8 +1,7 @@
 # Uses only the header of signing's Approval, so that a protector links no code that handles keys.
-holdfast_cold(admin/admin_calls.cpp admin/admin_client.cpp cluster.cpp control_messages.cpp stops/dispute_messages.cpp stops/disputes.cpp
-    reports/foreign_members.cpp stops/halt_messages.cpp stops/halt_records.cpp
-    heartbeats/http_heartbeats.cpp admin/import_check.cpp interchange.cpp reports/member_status.cpp membership_change.cpp
-    admin/certificate_sync.cpp admin/link_probe.cpp admin/own_files.cpp rejoin.cpp status_message.cpp witness.cpp
+holdfast_cold(admin/admin_calls.cpp admin/admin_client.cpp cluster.cpp stops/dispute_messages.cpp stops/disputes.cpp
+    reports/foreign_members.cpp stops/halt_messages.cpp stops/halt_records.cpp admin/import_check.cpp interchange.cpp
+    membership_change.cpp admin/certificate_sync.cpp admin/link_probe.cpp admin/own_files.cpp rejoin.cpp status_message.cpp
     reports/shutdown_notices.cpp)
 holdfast_module(protection
     SOURCES acquisition.cpp adoption.cpp cluster.cpp control_messages.cpp reports/error_message.cpp reports/foreign_members.cpp

@@ -15,9 +15,11 @@ Duration read_age(JsonReader& reader) {
     return {};
 }
 
-void write_age(JsonWriter& out, const Duration& age) {
-    out.decimal(static_cast<std::uint64_t>(std::max<std::int64_t>(age / std::chrono::milliseconds{1}, 0)));
+std::uint64_t age_ms(Duration age) {
+    return static_cast<std::uint64_t>(std::max<std::int64_t>(age / std::chrono::milliseconds{1}, 0));
 }
+
+void write_age(JsonWriter& out, const Duration& age) { out.decimal(age_ms(age)); }
 
 // A malformed head counts as none.
 constexpr json::Format<std::optional<ChainHead>> kChainHeadJson{
@@ -26,19 +28,19 @@ constexpr json::Format<std::optional<ChainHead>> kChainHeadJson{
 
 constexpr json::Format<std::string> kSplitNoteJson{[](JsonReader& reader) { return SplitNote::clean(reader.string()); }};
 
+template <bool kWithAge>
 void heard_fields(json::Fields& fields, Heard& heard) {
     fields.required("instance", heard.beat.instance, kNameJson);
     fields.required("generation", heard.beat.generation);
     fields.required("on_duty", heard.beat.on_duty);
     fields.required("well", heard.beat.well);
-    fields.required("age_ms", heard.age, json::Format<Duration>{read_age, write_age});
+    if constexpr (kWithAge) fields.required("age_ms", heard.age, json::Format<Duration>{read_age, write_age});
     fields.optional("closed", heard.closed);
     fields.optional("twins", heard.twins);
     fields.written_if(heard.beat.head.has_value(), "head", heard.beat.head, kChainHeadJson);
     fields.omit_empty("hold", heard.beat.split.hold, kSplitNoteJson);
     fields.omit_empty("nodes", heard.beat.split.nodes, kSplitNoteJson);
 }
-constexpr json::Object kHeardJson{heard_fields, {"a heartbeat", json::Strictness::kExtensible}};
 
 void record_group_fields(json::Fields& fields, RecordGroup& group) {
     mark_fields(fields, group.mark);
@@ -67,11 +69,15 @@ void heartbeat_request_fields(json::Fields& fields, HeartbeatRequest& request) {
 }
 constexpr json::Object kHeartbeatRequestJson{heartbeat_request_fields, kRequestRules};
 
+template <bool kWithAges>
 void heartbeat_answer_fields(json::Fields& fields, HeartbeatAnswer& answer) {
+    static constexpr json::Object kHeardJson{heard_fields<kWithAges>, {"a heartbeat", json::Strictness::kExtensible}};
     response_head_fields(fields, answer.head);
     fields.required("heard", answer.heard, json::List{kHeardJson, Heartbeats::kInstancesMax, "too many heartbeats"});
+    fields.omit_empty("certificates", answer.certificates);
 }
-constexpr json::Object kHeartbeatAnswerJson{heartbeat_answer_fields, kResponseRules};
+constexpr json::Object kHeartbeatAnswerJson{heartbeat_answer_fields<true>, kResponseRules};
+constexpr json::Object kHeartbeatAnswerWithoutAgesJson{heartbeat_answer_fields<false>, kResponseRules};
 
 void keys_request_fields(json::Fields& fields, KeysRequest& request) {
     request_head_fields(fields, request.head);
@@ -115,6 +121,7 @@ void peer_answer_fields(json::Fields& fields, PeerAnswerOnWire& answer) {
     fields.optional("interrupted", answer.interrupted);
     fields.omit_empty("slot", answer.slot);
     fields.omit_empty("twin", answer.twin);
+    fields.omit_empty("certificates", answer.certificates);
     bound_fields(fields, answer.higher_bound);
     const bool separate = answer.restart_bound.is_set();
     fields.written_if(separate && answer.bound.is_set(), "loss_bound_target_epoch", answer.bound.target);
@@ -130,12 +137,19 @@ std::string render(const AcquireRequest& request) { return kAcquireRequestJson.r
 std::string render(const AcquireAnswer& answer) { return kAcquireAnswerJson.render(answer); }
 std::string render(const HeartbeatRequest& request) { return kHeartbeatRequestJson.render(request); }
 std::string render(const HeartbeatAnswer& answer) { return kHeartbeatAnswerJson.render(answer); }
+std::string render_without_ages(const HeartbeatAnswer& answer) { return kHeartbeatAnswerWithoutAgesJson.render(answer); }
 std::string render(const KeysRequest& request) { return kKeysRequestJson.render(request); }
 std::string render(const KeysAnswer& answer) { return kKeysAnswerJson.render(answer); }
 std::string render(const RecordsAnswer& answer) { return kRecordsAnswerJson.render(answer); }
 std::string render(const PeerRequest& request) { return kPeerRequestJson.render(request); }
 std::string render(const PeerAnswer& answer) {
     return kPeerAnswerJson.render({answer, std::max(answer.bound, answer.restart_bound)});
+}
+
+std::string render_ages(const HeartbeatAnswer& answer) {
+    std::string text;
+    for (const Heard& heard : answer.heard) text += (text.empty() ? "" : ",") + std::to_string(age_ms(heard.age));
+    return text;
 }
 
 std::string render_record(std::string_view node, const PublicKey& key, const ValidatorRecord& record) {
@@ -164,6 +178,20 @@ Result<HeartbeatAnswer> parse_heartbeat_answer(std::string_view text) { return k
 Result<KeysRequest> parse_keys_request(std::string_view text) { return kKeysRequestJson.parse(text); }
 Result<KeysAnswer> parse_keys_answer(std::string_view text) { return kKeysAnswerJson.parse(text); }
 Result<PeerRequest> parse_peer_request(std::string_view text) { return kPeerRequestJson.parse(text); }
+
+Result<HeartbeatAnswer> parse_with_ages(std::string_view text, std::string_view ages) {
+    HOLDFAST_TRY(HeartbeatAnswer answer, kHeartbeatAnswerWithoutAgesJson.parse(text));
+    std::string_view rest = ages;
+    for (Heard& heard : answer.heard) {
+        const std::string_view number = rest.substr(0, rest.find(','));
+        rest.remove_prefix(std::min(number.size() + 1, rest.size()));
+        const Result<std::uint64_t> age = parse_decimal(number);
+        if (!age || age.value() / 1000 >= kWireTimeMax) return failure(ErrorCode::kMalformed, "a heartbeat has no valid age");
+        heard.age = std::chrono::milliseconds{age.value()};
+    }
+    if (!rest.empty()) return failure(ErrorCode::kMalformed, "there are more ages than heartbeats");
+    return answer;
+}
 
 Result<PeerAnswer> parse_peer_answer(std::string_view text) {
     Result<PeerAnswerOnWire> parsed = kPeerAnswerJson.parse(text);

@@ -612,6 +612,7 @@ Task<DisputeExchange> HttpQuorumClient::exchange_disputes(std::vector<Dispute> k
 
 std::vector<MemberStatus> HttpQuorumClient::members() const {
     std::vector<MemberStatus> result;
+    result.reserve(members_.size());
     const ChainIdentity& chain = options_.cluster.chain;
     // A single validator makes one request per epoch, and a standby makes none.
     const Duration timeouts_expire = 2 * static_cast<std::int64_t>(chain.slots_per_epoch) * chain.slot_duration;

@@ -33,6 +33,7 @@ struct HttpQuorumOptions {
     QuorumMember::OnLatency on_latency;  // of each answer with verdicts
     // For active-active instances: one protector is asked before the others, so that two messages cannot split the quorum.
     bool ordered{false};
+    HttpHeartbeats::OnCertificates on_certificates{};
 };
 
 class HttpQuorumClient final : public QuorumClient, public RecordSource {
@@ -88,7 +89,7 @@ private:
     std::vector<MemberPtr> members_;
     TaskGroup requests_;
     MemberGroup group_{clock_, members_, requests_, options_.cluster.quorum, options_.straggler_grace};
-    HttpHeartbeats heartbeats_{group_, options_.heartbeat_every, [this] { return make_head(); }};
+    HttpHeartbeats heartbeats_{group_, options_.heartbeat_every, [this] { return make_head(); }, options_.on_certificates};
     std::unordered_set<PublicKey> halted_;
     std::map<std::size_t, SteadyTime> dissent_until_;                   // by member: see MemberStatus::dissents
     std::map<std::string, std::unordered_set<PublicKey>> older_flags_;  // last reported by each member without halt records

@@ -37,6 +37,8 @@ inline constexpr std::string_view kOctetType = "application/octet-stream";
 inline constexpr std::string_view kSeenHeader = "holdfast-seen";
 // Of a heartbeat: the positions at which the instance has just seen the other protectors. Optional.
 inline constexpr std::string_view kSeenOthersHeader = "holdfast-seen-others";
+// Of the response to a heartbeat that uses tags: the ages of its list, which would otherwise change the body every time.
+inline constexpr std::string_view kAgesHeader = "holdfast-ages";
 // Of a request whose body doesn't say it (GET, interchange): the cluster id in hex.
 inline constexpr std::string_view kClusterHeader = "holdfast-cluster";
 // Query parameter of a request for approval: how many milliseconds ago the client loaded the newest of the request's keys.
@@ -109,7 +111,8 @@ struct HeartbeatRequest {
 // Also of GET /v1/heartbeats.
 struct HeartbeatAnswer {
     AnswerHead head;
-    std::vector<Heard> heard;  // JSON: instance, generation, on_duty, well, age_ms, closed, twins
+    std::vector<Heard> heard;    // JSON: instance, generation, on_duty, well, age_ms, closed, twins
+    std::string certificates{};  // CertificateSync::tag(); empty without TLS, and from older versions
 };
 
 // POST and DELETE /v1/halts, POST /v1/validators (enrol): JSON only.
@@ -144,6 +147,7 @@ struct PeerAnswer {
     std::string twin{};        // another machine calls it under the asking member's name, too: from there
     Bound bound{};             // its loss bound; of an older version, its only one
     Bound restart_bound{};
+    std::string certificates{};  // as in HeartbeatAnswer
 };
 
 struct StatusAnswer {
@@ -195,6 +199,8 @@ struct StatusAnswer {
 [[nodiscard]] std::string render(const AcquireAnswer& answer);
 [[nodiscard]] std::string render(const HeartbeatRequest& request);
 [[nodiscard]] std::string render(const HeartbeatAnswer& answer);
+[[nodiscard]] std::string render_without_ages(const HeartbeatAnswer& answer);
+[[nodiscard]] std::string render_ages(const HeartbeatAnswer& answer);
 [[nodiscard]] std::string render(const KeysRequest& request);
 [[nodiscard]] std::string render(const KeysAnswer& answer);
 [[nodiscard]] std::string render(const RecordsAnswer& answer);
@@ -208,6 +214,8 @@ struct StatusAnswer {
 [[nodiscard]] Result<AcquireAnswer> parse_acquire_answer(std::string_view text);
 [[nodiscard]] Result<HeartbeatRequest> parse_heartbeat_request(std::string_view text);
 [[nodiscard]] Result<HeartbeatAnswer> parse_heartbeat_answer(std::string_view text);
+// From the results of render_without_ages() and render_ages().
+[[nodiscard]] Result<HeartbeatAnswer> parse_with_ages(std::string_view text, std::string_view ages);
 [[nodiscard]] Result<KeysRequest> parse_keys_request(std::string_view text);
 [[nodiscard]] Result<KeysAnswer> parse_keys_answer(std::string_view text);
 [[nodiscard]] Result<PeerRequest> parse_peer_request(std::string_view text);

@@ -65,15 +65,19 @@ Task<Result<std::string>> QuorumMember::send_once(net::HttpRequest request, Stea
     const SteadyTime start = clock_.steady();
     const bool patient = request.patient;
     auto response = co_await http_.send(std::move(request), deadline);
+    co_return take_body(std::move(response), start, patient);
+}
+
+Result<std::string> QuorumMember::take_body(Result<net::HttpResponse> response, SteadyTime sent, bool patient) {
     idles_ = false;
-    if (!response) co_return std::move(response).error();
+    if (!response) return std::move(response).error();
     note_idling(response.value());
     if (response.value().status == kConflict) status_.foreign = true;
-    if (!response.value().ok()) co_return status_failure(response.value());
+    if (!response.value().ok()) return status_failure(response.value());
     // The time of an answer that was read late says little.
-    if (!patient || status_.last_latency == Duration::zero()) status_.last_latency = clock_.steady() - start;
+    if (!patient || status_.last_latency == Duration::zero()) status_.last_latency = clock_.steady() - sent;
     status_.last_answer = clock_.steady();
-    co_return std::move(response.value().body);
+    return std::move(response.value().body);
 }
 
 Task<Result<std::string>> QuorumMember::send(Question question, SteadyTime deadline) {
@@ -237,18 +241,28 @@ Task<Result<KeysAnswer>> QuorumMember::halt(std::string target, std::shared_ptr<
     co_return note(std::move(answer));
 }
 
-Task<Result<HeartbeatAnswer>> QuorumMember::beat(std::shared_ptr<const std::string> body, std::uint64_t request_id, Beat beat,
-                                                 Positions others, SteadyTime deadline) {
+Task<Result<HeartbeatAnswer>> QuorumMember::beat(RequestHead head, Beat beat, Positions others, SteadyTime deadline) {
+    // A new id would change the request. The tags have their own numbers.
+    if (beats_.has_tag()) head.request_id = beat_id_;
+    beat_id_ = head.request_id;
+    auto body = std::make_shared<const std::string>(render(HeartbeatRequest{head, beat.on_duty, beat.well}));
     // In the query, because older protectors refuse unknown members in the body.
     std::string query = beat.head ? "&head=" + to_string(*beat.head) : "";
     if (!beat.split.hold.empty()) query += "&hold=" + net::query_encode(beat.split.hold);
     if (!beat.split.nodes.empty()) query += "&nodes=" + net::query_encode(beat.split.nodes);
     std::string path = query.empty() ? "/v1/heartbeats" : "/v1/heartbeats?" + query.substr(1);
-    Question question{"POST", std::move(path), std::move(body), kJsonType, false, true, std::move(others)};
-    const auto text = co_await send(std::move(question), deadline);
+    const Question question{"POST", std::move(path), std::move(body), kJsonType, false, true, std::move(others)};
+    net::HttpRequest request = make_request(question);
+    const SteadyTime sent = clock_.steady();
+    Result<net::HttpResponse> response = co_await beats_.send(http_, std::move(request), deadline);
+    const std::optional<std::string> ages{response ? net::find_header(response.value().headers, kAgesHeader) : std::nullopt};
+    const Result<std::string> text = take_body(std::move(response), sent, question.patient);
     // An outage explains the timeouts, and is reported as such.
     if (!text) timeouts_ = 0;
-    Result<HeartbeatAnswer> answer = text ? with_head(parse_heartbeat_answer(text.value()), request_id) : text.error();
+    const auto parse = [&ages](std::string_view json) {
+        return ages ? parse_with_ages(json, *ages) : parse_heartbeat_answer(json);
+    };
+    Result<HeartbeatAnswer> answer = text ? with_head(parse(text.value()), head.request_id) : text.error();
     co_return note(std::move(answer));
 }
 

@@ -12,6 +12,7 @@
 #include "shared/base/task.hpp"
 #include "shared/base/time.hpp"
 #include "shared/net/http_client.hpp"
+#include "shared/net/tagged_exchange.hpp"
 #include "shared/protection/cluster.hpp"
 #include "shared/protection/heartbeats/heartbeat_channel.hpp"
 #include "shared/protection/messages.hpp"
@@ -56,8 +57,7 @@ public:
     // Once; answered with all disputes that the protector knows.
     Task<Result<std::vector<Dispute>>> disputes(std::shared_ptr<const std::string> body, SteadyTime deadline);
     // Once, without repetition: the next heartbeat comes soon.
-    Task<Result<HeartbeatAnswer>> beat(std::shared_ptr<const std::string> body, std::uint64_t request_id, Beat beat,
-                                       Positions others, SteadyTime deadline);
+    Task<Result<HeartbeatAnswer>> beat(RequestHead head, Beat beat, Positions others, SteadyTime deadline);
     Task<Result<HeartbeatAnswer>> heard(SteadyTime deadline);
     // Once. kRefused if it protects another chain or belongs to another cluster.
     Task<Result<StatusAnswer>> ask_status(SteadyTime deadline);
@@ -90,6 +90,8 @@ private:
     ClusterId cluster_;
     Root genesis_validators_root_;
     OnLatency on_latency_;
+    net::TaggedClient beats_;
+    std::uint64_t beat_id_{0};
     Position seen_;
     MemberStatus status_;
     Floor floor_;
@@ -102,6 +104,7 @@ private:
     [[nodiscard]] net::HttpRequest make_request(const Question& question) const;
     Task<Result<std::string>> send(Question question, SteadyTime deadline);
     Task<Result<std::string>> send_once(net::HttpRequest request, SteadyTime deadline);
+    Result<std::string> take_body(Result<net::HttpResponse> response, SteadyTime sent, bool patient);
     void note_idling(const net::HttpResponse& response);
     Result<void> check_node(const std::string& node);
     Result<void> take_head(const AnswerHead& head, std::uint64_t request_id);

@@ -7,6 +7,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_throttle.hpp"
+#include "shared/base/tick.hpp"
 #include "shared/net/peer_certificates.hpp"
 
 namespace holdfast::protection {
@@ -14,6 +15,8 @@ namespace holdfast::protection {
 namespace {
 
 constexpr Duration kCertificateSyncInterval = std::chrono::seconds{5};
+
+std::string etag_of(const std::string& tag) { return '"' + tag + '"'; }
 
 // False while the directory is missing: a protector creates it only together with its database.
 Result<bool> store_certificates(const std::filesystem::path& file, const std::string& text) {
@@ -51,10 +54,13 @@ void CertificateSync::start(TaskGroup& group, const Cluster& cluster, const std:
     if (!certificates_ || cluster.members.size() == 1) return;
     group.spawn("peer certificates", record_changes());
     for (const ClusterMember& member : cluster.members) {
-        if (member.name != own_member)
-            group.spawn("certificates of " + member.name, follow(member.url + kPeerCertificatesPath));
+        if (member.name != own_member) group.spawn("certificates of " + member.name, follow(member.url));
     }
 }
+
+std::string CertificateSync::tag() const { return certificates_ ? certificates_->tag() : std::string{}; }
+
+void CertificateSync::on_tag(const std::string& url, const std::string& tag) { tags_[url] = tag; }
 
 net::HttpResponse CertificateSync::respond(const net::ServerRequest& request) const {
     if (request.message.method != "GET") {
@@ -62,25 +68,27 @@ net::HttpResponse CertificateSync::respond(const net::ServerRequest& request) co
         refusal.headers.push_back({"allow", "GET"});
         return refusal;
     }
-    const std::string tag = "\"" + std::to_string(std::hash<std::string>{}(certificates_->pem())) + "\"";
-    if (net::find_header(request.message.headers, "if-none-match") == tag) return {304, {{"etag", tag}}, {}};
-    return {200, {{"content-type", "application/x-pem-file"}, {"etag", tag}}, certificates_->pem()};
+    const std::string etag = etag_of(tag());
+    if (net::find_header(request.message.headers, "if-none-match") == etag) return {304, {{"etag", etag}}, {}};
+    return {200, {{"content-type", "application/x-pem-file"}, {"etag", etag}}, certificates_->pem()};
 }
 
 // Failures are not logged: other requests report an unreachable protector, and 0.3.0 responds with 404.
 Task<void> CertificateSync::follow(std::string url) {
     net::HttpResponse latest;
     for (;;) {
-        net::HttpRequest request;
-        request.url = url;
-        if (const auto tag = net::find_header(latest.headers, "etag"))
-            request.headers.push_back({"if-none-match", std::string{*tag}});
-        Result<net::HttpResponse> response =
-            co_await http_->send(std::move(request), clock_.steady() + kCertificateSyncInterval);
-        if (response && response.value().ok()) latest = std::move(response).value();
+        const std::optional<std::string> etag{net::find_header(latest.headers, "etag")};
+        if (etag != etag_of(std::exchange(tags_[url], {}))) {
+            net::HttpRequest request;
+            request.url = url + kPeerCertificatesPath;
+            if (etag) request.headers.push_back({"if-none-match", *etag});
+            Result<net::HttpResponse> response =
+                co_await http_->send(std::move(request), clock_.steady() + kCertificateSyncInterval);
+            if (response && response.value().ok()) latest = std::move(response).value();
+        }
         // Also if it is unchanged, because this machine may trust a new CA by now.
         certificates_->merge(latest.body);
-        co_await sleep_for(clock_, kCertificateSyncInterval);
+        co_await sleep_until(clock_, next_aligned_tick(clock_.steady(), kCertificateSyncInterval));
     }
 }
 
@@ -101,7 +109,7 @@ Task<void> CertificateSync::record_changes() {
             if (!written && throttle.on_failure(file_, clock_.steady()))
                 log_warn("Cannot store the peers' certificates; retrying: {}", written.error().message);
         }
-        co_await changed_->wait_until(clock_, clock_.steady() + kCertificateSyncInterval);
+        co_await changed_->wait_until(clock_, next_aligned_tick(clock_.steady(), kCertificateSyncInterval));
     }
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -32,6 +33,11 @@ public:
     // Runs in `group` until that is cancelled. `own_member`: a protector that need not be queried.
     void start(TaskGroup& group, const Cluster& cluster, const std::string& own_member = {});
 
+    // Identifies what respond() returns; empty without TLS. A protector adds it to its responses to heartbeats and peers.
+    [[nodiscard]] std::string tag() const;
+    // The protector at `url` has just sent its tag. If that is known, it need not be queried.
+    void on_tag(const std::string& url, const std::string& tag);
+
     // A protector's response at kPeerCertificatesPath. Only with TLS.
     [[nodiscard]] net::HttpResponse respond(const net::ServerRequest& request) const;
 
@@ -43,6 +49,7 @@ private:
     std::unique_ptr<net::HttpClient> http_;  // its own, so that it never occupies a connection that a duty needs
     std::string file_;
     std::string stored_;
+    std::map<std::string, std::string> tags_;  // by protector URL, received since its last turn
 
     Task<void> follow(std::string url);
     Task<void> record_changes();

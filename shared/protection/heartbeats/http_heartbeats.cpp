@@ -47,17 +47,17 @@ Task<void> HttpHeartbeats::beat_for_ever(MemberPtr member, std::function<Beat()>
         const std::uint64_t wanted = beats_wanted_;
         const Beat now = beat();
         const RequestHead head = make_head_();
-        const auto body = std::make_shared<const std::string>(render(HeartbeatRequest{head, now.on_duty, now.well}));
         // Protectors that cannot reach each other can then still detect a restored database. An older position may be that of
         // a database that has since been replaced on purpose.
         Positions others;
         for (const auto& [name, told] : told_) {
             if (name != member->status().name && begun - told.when <= heard_lately()) others.emplace(name, told.position);
         }
-        auto answer = co_await member->beat(body, head.request_id, now, std::move(others), begun + kBeatTimeout);
+        auto answer = co_await member->beat(head, now, std::move(others), begun + kBeatTimeout);
         // The member's status has the generation in force.
         const auto is_twin = [&head](const Heard& heard) { return heard.twins && heard.beat.instance == head.instance; };
         if (answer && std::ranges::any_of(answer.value().heard, is_twin)) twin_heard_ = group_.clock.steady();
+        if (answer && on_certificates_) on_certificates_(member->status().url, answer.value().certificates);
         if (answer)
             told_.insert_or_assign(member->status().name,
                                    Told{group_.clock.steady(), std::move(answer.value().heard), answer.value().head.position});

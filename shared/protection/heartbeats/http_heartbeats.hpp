@@ -12,8 +12,16 @@ namespace holdfast::protection {
 
 class HttpHeartbeats final : public HeartbeatChannel {
 public:
-    HttpHeartbeats(MemberGroup& group, Duration interval, std::function<RequestHead()> make_head)
-        : group_{group}, interval_{interval}, make_head_{std::move(make_head)}, beating_{group.requests.executor()} {}
+    // Gets a protector's URL and HeartbeatAnswer::certificates. May be empty.
+    using OnCertificates = std::function<void(const std::string& url, const std::string& tag)>;
+
+    HttpHeartbeats(MemberGroup& group, Duration interval, std::function<RequestHead()> make_head,
+                   OnCertificates on_certificates)
+        : group_{group},
+          interval_{interval},
+          make_head_{std::move(make_head)},
+          on_certificates_{std::move(on_certificates)},
+          beating_{group.requests.executor()} {}
 
     void start_heartbeats(std::function<Beat()> beat) override;
     void beat_now() override;
@@ -31,6 +39,7 @@ private:
     MemberGroup& group_;
     Duration interval_;
     std::function<RequestHead()> make_head_;
+    OnCertificates on_certificates_;
     TaskGroup beating_;
     std::uint64_t beats_wanted_{0};  // how often beat_now() was called
     std::optional<SteadyTime> twin_heard_;
