@@ -329,7 +329,9 @@ healthcheck::DocumentSources Program::Impl::document_sources() {
         if (running_) running_->driver().on_polled(its);
     };
     sources.own_report = [this] {
-        return problems_.add_to(running_ ? running_->driver().coordinator().report() : healthcheck::PairReport{});
+        healthcheck::PairReport report = running_ ? running_->driver().coordinator().report() : healthcheck::PairReport{};
+        if (managed() != nullptr) report.key_sync = managed()->sync_tag();
+        return problems_.add_to(std::move(report));
     };
     return sources;
 }
@@ -462,6 +464,7 @@ Result<protection::QuorumClient*> Program::Impl::make_quorum() {
     options.on_latency = [this](const std::string& member, Duration latency) {
         engine_metrics_.on_protector_latency(member, latency);
     };
+    options.on_certificates = [this](const std::string& url, const std::string& tag) { certificate_sync_.on_tag(url, tag); };
     HOLDFAST_TRY(quorum_, protection::HttpQuorumClient::create(executor_, clock_, random_, *cluster_http_, std::move(options)));
     return quorum_.get();
 }

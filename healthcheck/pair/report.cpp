@@ -49,6 +49,7 @@ void pair_report_fields(json::Fields& fields, PairReport& report) {
     fields.omit_empty("poller", report.poller, kPollerJson);
     fields.omit_empty("health", report.health, json::Format<HealthSummary>{read_summary, write_summary});
     fields.omit_empty("notifications", report.notifications);
+    fields.omit_empty("key_sync", report.key_sync);
     fields.omit_empty("problems", report.problems, json::List{kProblemJson, 256, "more than 256 problems"});
 }
 constexpr json::Object kPairReportJson{pair_report_fields, kReportRules};

@@ -52,6 +52,7 @@ struct PairReport {
     std::string notifications{};            // an instance::NotificationRecord as JSON; empty if the sender has no receivers
     std::vector<std::string> needed_hosts{};         // see DutyView
     std::optional<std::vector<Problem>> problems{};  // from find_own_problems()
+    std::string key_sync{};                          // of the primary: keymanager::Manager::sync_tag()
     friend bool operator==(const PairReport&, const PairReport&) = default;
 };
 

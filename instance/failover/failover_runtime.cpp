@@ -64,6 +64,8 @@ void FailoverRuntime::on_primary_polled(const healthcheck::PolledAnswer& answer)
     if (answer.health) deps_.evidence.on_primary(*answer.health);
     deps_.configuration.on_spec(deps_.nodes.spec());
     if (answer.health) deps_.problems.on_report(answer.report.value_or(healthcheck::PairReport{}));
+    if (deps_.managed != nullptr)
+        deps_.managed->on_primary_sync_tag(answer.health && answer.report ? answer.report->key_sync : "");
     driver_.on_poll(answer);
     if (answer.health) deps_.peer_report = {answer.health->redundancy, deps_.clock.steady()};
     peer_->report(own_redundancy(driver_.coordinator(), deps_.engine));

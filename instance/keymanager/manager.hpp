@@ -143,6 +143,8 @@ public:
     };
     // Applies the changes, which are on disk when this returns. kMalformed for an invalid message.
     Task<Result<SyncResult>> read_sync_message(std::string text);
+    // Changes when the other instance needs a new message. Empty until both instances have each other's changes.
+    [[nodiscard]] std::string sync_tag() const;
     // Waits for a local change or for `deadline`.
     Task<void> wait_for_changes(SteadyTime deadline);
 

@@ -17,7 +17,7 @@ namespace {
 
 // A message with this many keys is smaller than 1 MiB.
 constexpr std::size_t kRowsMax = 500;
-// The secondary sends a message every second.
+// Between an older version and any other, messages are exchanged every second.
 constexpr Duration kContactTimeout = std::chrono::seconds{5};
 
 }  // namespace
@@ -87,6 +87,15 @@ Task<Result<std::string>> Manager::write_sync_message(std::string to) {
         });
     });
     co_return text.take_line();
+}
+
+// Alarm settings count as changes. The followed sources are left out: only a replacement needs them, so they can wait.
+std::string Manager::sync_tag() const {
+    if (!is_synchronized()) return {};
+    std::string state = deps_.run + ' ' + std::to_string(key_registry_.changes());
+    for (const auto& [name, partner] : partners_) state += ' ' + partner.run + ' ' + std::to_string(partner.seen);
+    if (own_fees_) state += ' ' + own_fees_->digest + ' ' + std::to_string(own_fees_->number);
+    return std::to_string(std::hash<std::string>{}(state));
 }
 
 std::unique_ptr<Result<Manager::SyncMessage>> Manager::parse_sync_message(const std::string& text) {

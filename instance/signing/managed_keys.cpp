@@ -12,6 +12,7 @@
 #include "shared/base/random.hpp"
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/text.hpp"
+#include "shared/base/tick.hpp"
 #include "shared/ethereum/gas_limit.hpp"
 #include "shared/ethereum/ssz.hpp"
 #include "shared/ethereum/voluntary_exit.hpp"
@@ -27,6 +28,8 @@ namespace {
 constexpr Duration kKeySyncTimeout = std::chrono::seconds{10};
 constexpr Duration kExitLookupTimeout = std::chrono::seconds{10};
 constexpr Duration kKeySyncPause = std::chrono::seconds{1};
+// While the polls show no change. These messages check the pairing, and carry the followed sources.
+constexpr Duration kIdleKeySyncPause = std::chrono::seconds{30};
 constexpr Duration kKeySyncPatience = 4 * kKeySyncPause;
 // On a refusal: the primary has keys or settings to synchronize.
 constexpr const char* kHasChangesHeader = "holdfast-has-changes";
@@ -391,8 +394,16 @@ Task<Result<bool>> ManagedKeys::exchange() {
     co_return co_await key_sync_.read_response(std::move(response.value().body), !settings_.cluster->tls());
 }
 
+std::string ManagedKeys::pair_sync_tag() const {
+    const std::string own = primary_sync_tag_.empty() ? std::string{} : sync_tag();
+    return own.empty() ? own : own + primary_sync_tag_;
+}
+
 Task<void> ManagedKeys::sync_with_primary() {
     for (;;) {
+        // Taken before the exchange, which therefore covers all that the tags stand for.
+        const std::string covered = pair_sync_tag();
+        const SteadyTime due = clock_.steady() + kIdleKeySyncPause;
         const Result<bool> read = co_await exchange();
         if (read) {
             if (sync_problem_.on_success())
@@ -406,6 +417,8 @@ Task<void> ManagedKeys::sync_with_primary() {
             }
         }
         co_await manager_.wait_for_changes(clock_.steady() + kKeySyncPause);
+        while (read && !covered.empty() && pair_sync_tag() == covered && clock_.steady() < due)
+            co_await manager_.wait_for_changes(next_aligned_tick(clock_.steady(), kKeySyncPause / 2));
     }
 }
 

@@ -86,6 +86,10 @@ public:
     Task<net::Reply> handle_key_sync(net::ServerRequest request, bool mutual_tls);
     // On a secondary: synchronises keys and settings with the primary. Ends by cancellation.
     Task<void> sync_with_primary();
+    // The primary reports its tag in each poll, so that no messages are needed while neither side changes.
+    [[nodiscard]] std::string sync_tag() const { return manager_.sync_tag(); }
+    // Empty if the poll failed or had no tag.
+    void on_primary_sync_tag(std::string tag) { primary_sync_tag_ = std::move(tag); }
 
 private:
     Executor executor_;
@@ -106,6 +110,7 @@ private:
     signing::LoadedKeys loaded_;  // held until attach()
     ManagedBackends backends_;
     LogThrottle sync_problem_;
+    std::string primary_sync_tag_;
     bool refused_by_primary_{false};
     bool lacks_changes_of_primary_{false};
 
@@ -123,6 +128,8 @@ private:
     [[nodiscard]] std::map<PublicKey, std::string> without_disabled(std::map<PublicKey, std::string> keys) const;
     Task<Result<ethereum::SignedVoluntaryExit>> sign_exit(PublicKey key, std::optional<Epoch> epoch);
     Task<Result<std::string>> token();
+    // Both instances' tags; empty if either has none.
+    [[nodiscard]] std::string pair_sync_tag() const;
     // Returns whether the next exchange should follow at once.
     Task<Result<bool>> exchange();
 };
