@@ -6,6 +6,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_throttle.hpp"
+#include "shared/base/tick.hpp"
 
 namespace holdfast::instance {
 
@@ -61,7 +62,7 @@ Task<void> FeeRecipientWatch::run(ManagedKeys* managed) {
                 log_warn("Cannot save the fee recipients, so a restart may repeat or omit a notification about them: {}",
                          written.error().message);
         }
-        co_await sleep_for(deps_.clock, kFeeWatchInterval);
+        co_await sleep_until(deps_.clock, next_aligned_tick(deps_.clock.steady(), kFeeWatchInterval));
     }
 }
 

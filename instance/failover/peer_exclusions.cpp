@@ -9,6 +9,7 @@
 #include "instance/failover/operator_overrides_file.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/tick.hpp"
 #include "shared/duties/registry/registry_json.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/signing/safety_rule.hpp"
@@ -164,7 +165,7 @@ Task<void> PeerExclusions::run() {
                        sent.error().message + "; --primary must be its --control-listen address");
             }
         }
-        co_await sleep_for(clock_, kExclusionsPause);
+        co_await sleep_until(clock_, next_aligned_tick(clock_.steady(), kExclusionsPause));
     }
 }
 

@@ -1,5 +1,7 @@
 #include "instance/failover/presence.hpp"
 
+#include "shared/base/tick.hpp"
+
 namespace holdfast::instance {
 
 namespace {
@@ -13,7 +15,7 @@ Task<void> Presence::hold(net::StreamWriter& writer) {
     bool connected = true;
     while (connected && !ended_) {
         connected = co_await writer.write("\n");
-        const SteadyTime next = clock_.steady() + kKeepAliveInterval;
+        const SteadyTime next = next_aligned_tick(clock_.steady(), kKeepAliveInterval);
         if (connected && !ended_) co_await end_signal_.wait_until(clock_, next);
     }
 }

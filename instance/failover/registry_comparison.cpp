@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "shared/base/json_tree.hpp"
+#include "shared/base/tick.hpp"
 #include "shared/duties/registry/registry_json.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/net/url.hpp"
@@ -174,7 +175,7 @@ Task<void> RegistryComparison::run(const healthcheck::Configuration& ours, const
                                    std::function<void(DifferenceExamples)> on_examples) const {
     std::array<std::array<std::string, 4>, 2> explained;
     for (;;) {
-        co_await sleep_for(clock, kComparisonPause);
+        co_await sleep_until(clock, next_aligned_tick(clock.steady(), kComparisonPause));
         const std::optional<healthcheck::HealthDocument>& primary = peer.document().health;
         if (!primary || primary->configuration.keys.empty()) continue;
         const std::array<std::array<std::string, 4>, 2> digests{setting_digests(ours), setting_digests(primary->configuration)};

@@ -227,7 +227,7 @@ Task<void> Engine::watch_quorum() {
     SteadyTime asked = SteadyTime::min();
     for (;;) {
         const WallTime next = slots_->start_of(slots_->slot_at(clock_.now()) + 1);
-        co_await sleep_until(clock_, next - slot / 2);
+        co_await sleep_until(clock_, at_slot_tick(clock_, next - slot / 2, slot));
         // Heartbeats tell most of it. Members of which all is well are asked for the rest now and then, however short slots
         // are.
         const bool all_vote = std::ranges::all_of(quorum_.members(), &protection::MemberStatus::votes);
@@ -236,9 +236,9 @@ Task<void> Engine::watch_quorum() {
             co_await quorum_.refresh(clock_.steady() + slot / 3);
         }
         // What the slot brings is urgent: by then every connection is open.
-        co_await sleep_until_at_most(clock_, next - slot / 12, slot / 2);
+        co_await sleep_until_at_most(clock_, at_slot_tick(clock_, next - slot / 8, slot), slot / 2);
         co_await quorum_.warm(clock_.steady() + slot / 12);
-        co_await sleep_until_at_most(clock_, next, slot / 12);
+        co_await sleep_until_at_most(clock_, next, slot / 8);
     }
 }
 
@@ -367,7 +367,8 @@ Task<void> Engine::keep_duties() {
     std::string written;
     for (;;) {
         const WallTime next = slots_->start_of(slots_->slot_at(clock_.now()) + 1);
-        co_await sleep_until(clock_, next - nodes_.spec().slot_duration() / 8);
+        const Duration slot = nodes_.spec().slot_duration();
+        co_await sleep_until(clock_, at_slot_tick(clock_, next - slot / 8, slot));
         std::string state = duties_->fingerprint() + describe(validators_);
         if (validators_.known() && state != written) {
             KeptDuties duties = duties_->kept();
@@ -377,7 +378,7 @@ Task<void> Engine::keep_duties() {
             co_await cache_.store(std::move(duties), std::move(keys));
             written = std::move(state);
         }
-        co_await sleep_until_at_most(clock_, next, nodes_.spec().slot_duration());
+        co_await sleep_until_at_most(clock_, next, slot);
     }
 }
 

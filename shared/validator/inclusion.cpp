@@ -6,6 +6,7 @@
 #include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
+#include "shared/base/tick.hpp"
 
 namespace holdfast::validator {
 
@@ -71,7 +72,7 @@ Task<void> InclusionCheck::run() {
     const Duration slot_duration = nodes_.spec().slot_duration();
     for (;;) {
         const Slot slot = slots_.slot_at(clock_.now());
-        co_await sleep_until(clock_, slots_.start_of(slot) + slot_duration * 3 / 4);
+        co_await sleep_until(clock_, at_slot_tick(clock_, slots_.start_of(slot) + slot_duration * 3 / 4, slot_duration));
         co_await fetch_missing();
         judge_sync_messages();
         window_.update(book_.latest(window_.since()), slots_.slot_at(clock_.now()));

@@ -49,7 +49,7 @@ Task<void> DisputeWatch::keep_in_sync() {
         const SteadyTime now = parts_.clock.steady();
         SteadyTime next = parts_.start_of(parts_.slots.slot_at(parts_.clock.now())) + slot * 3 / 4;
         if (next <= now) next += slot;
-        next = std::min(next, blocking != nullptr ? next_aligned_tick(now, slot / 12) : now + slot);
+        next = std::min(at_slot_tick(next, slot), blocking != nullptr ? next_aligned_tick(now, slot / 12) : now + slot);
         if (!refresh_wanted_) co_await refresh_.wait_until(parts_.clock, next);
     }
 }

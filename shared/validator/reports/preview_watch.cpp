@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "shared/base/bounded_sleep.hpp"
+#include "shared/base/tick.hpp"
 
 namespace holdfast::validator {
 
@@ -33,7 +34,8 @@ Task<void> PreviewWatch::run() {
     const Duration length = parts_.nodes.spec().slot_duration();
     for (;;) {
         const Slot slot = parts_.slots.slot_at(parts_.clock.now());
-        co_await sleep_until_at_most(parts_.clock, parts_.slots.start_of(slot) + length * 7 / 12, length);
+        const WallTime due = at_slot_tick(parts_.clock, parts_.slots.start_of(slot) + length * 7 / 12, length);
+        co_await sleep_until_at_most(parts_.clock, due, length);
         if (!parts_.before_genesis()) co_await request(parts_.slots.slot_at(parts_.clock.now()));
         co_await sleep_until_at_most(parts_.clock, parts_.slots.start_of(slot + 1), length);
     }

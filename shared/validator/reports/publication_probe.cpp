@@ -6,6 +6,7 @@
 
 #include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/tick.hpp"
 
 namespace holdfast::validator {
 
@@ -28,7 +29,8 @@ Task<void> PublicationProbe::run() {
     const Duration length = parts_.nodes.spec().slot_duration();
     for (;;) {
         const Slot slot = parts_.slots.slot_at(parts_.clock.now());
-        co_await sleep_until_at_most(parts_.clock, parts_.slots.start_of(slot) + length * 5 / 6, length);
+        const WallTime due = at_slot_tick(parts_.clock, parts_.slots.start_of(slot) + length * 5 / 6, length);
+        co_await sleep_until_at_most(parts_.clock, due, length);
         for (std::size_t node = 0; node < parts_.nodes.size(); ++node) co_await probe_if_due(node);
         co_await sleep_until_at_most(parts_.clock, parts_.slots.start_of(slot + 1), length);
     }

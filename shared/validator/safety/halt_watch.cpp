@@ -7,6 +7,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
+#include "shared/base/tick.hpp"
 #include "shared/protection/stops/halt_messages.hpp"
 #include "shared/signing/safety_rule.hpp"
 
@@ -94,7 +95,7 @@ Task<void> HaltWatch::run() {
     const Duration slot = spec_.slot_duration();
     for (;;) {
         const WallTime due = slots_.start_of(slots_.slot_at(clock_.now() + slot / 6) + 1) - slot / 6;
-        const SteadyTime until = std::min(clock_.steady_at(due), clock_.steady() + slot);
+        const SteadyTime until = std::min(at_slot_tick(clock_.steady_at(due), slot), clock_.steady() + slot);
         while (!unsent_ && clock_.steady() < until) co_await changed_.wait_until(clock_, until);
         co_await exchange(clock_.steady() + std::min(call_timeout_, slot));
     }
