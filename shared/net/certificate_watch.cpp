@@ -31,10 +31,10 @@ CertificateWatch::CertificateWatch(std::optional<TlsFiles> files, Metrics& metri
 }
 
 Task<void> CertificateWatch::run(Clock& clock) {
+    read(clock.now());
     while (files_) {
-        read(clock.now());
         co_await sleep_for(clock, kFileCheckInterval);
-        if (changed()) renew(clock.now());
+        changed() ? renew(clock.now()) : warn_of_expiry(clock.now());
     }
 }
 
@@ -57,6 +57,10 @@ void CertificateWatch::read(WallTime now) {
     if (!files_) return;
     take(certificate_, certificate_expiry(files_->certificate_file));
     take(ca_, ca_expiry(files_->ca_file));
+    warn_of_expiry(now);
+}
+
+void CertificateWatch::warn_of_expiry(WallTime now) {
     if (warned_ && now - *warned_ < kWarnPause) return;
     const bool certificate_warned = warn(certificate_, now);
     if (warn(ca_, now) || certificate_warned) warned_ = now;

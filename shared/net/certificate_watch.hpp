@@ -53,6 +53,7 @@ private:
 
     void take(Watched& watched, const Result<WallTime>& expires);
     [[nodiscard]] bool warn(const Watched& watched, WallTime now) const;
+    void warn_of_expiry(WallTime now);
 };
 
 }  // namespace holdfast::net

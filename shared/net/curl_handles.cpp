@@ -70,6 +70,11 @@ void detect_dead_peer(curl_socket_t socket, Duration connect_limit) {
     ::setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &limit_ms, sizeof limit_ms);
 }
 
+bool CurlHandles::has_idle(std::string_view url) const {
+    const auto found = idle_.find(pool_origin(url));
+    return found != idle_.end() && !found->second.empty();
+}
+
 std::unique_ptr<CurlHandle> CurlHandles::take(std::string_view url, std::shared_ptr<const TlsPemData> tls) {
     const auto found = idle_.find(pool_origin(url));
     if (found == idle_.end()) return make(url, std::move(tls));

@@ -53,6 +53,7 @@ class CurlHandles {
 public:
     explicit CurlHandles(HttpClientOptions options) : options_{std::move(options)} {}
 
+    [[nodiscard]] bool has_idle(std::string_view url) const;
     // The most recently used connection to the origin of `url`, or a new handle. `tls`: the current result of ClientTls.
     [[nodiscard]] std::unique_ptr<CurlHandle> take(std::string_view url, std::shared_ptr<const TlsPemData> tls);
     // A handle that is not connected yet.

@@ -37,6 +37,7 @@ namespace {
 
 // How long the responses to patient requests are left unread. Nearby servers have responded by then.
 constexpr Duration kPatience = std::chrono::milliseconds{3};
+constexpr Duration kTlsRecentFor = std::chrono::seconds{5};
 
 void init_curl_once() {
     static const CURLcode result = curl_global_init(CURL_GLOBAL_DEFAULT);
@@ -72,11 +73,16 @@ std::shared_ptr<const TlsPemData> CurlLoop::tls_texts() {
     if (!tls_looked_at_) {
         tls_texts_ = tls_.texts();
         tls_looked_at_ = true;
+        tls_recent_until_ = clock_.steady() + kTlsRecentFor;
         asio::post(executor_, [weak = weak_from_this()] {
             if (const auto self = weak.lock()) self->tls_looked_at_ = false;
         });
     }
     return tls_texts_;
+}
+
+std::shared_ptr<const TlsPemData> CurlLoop::recent_tls_texts() {
+    return clock_.steady() < tls_recent_until_ ? tls_texts_ : tls_texts();
 }
 
 void CurlLoop::enqueue(CurlJob& job, std::string_view origin) {

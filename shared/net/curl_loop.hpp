@@ -75,6 +75,8 @@ public:
     [[nodiscard]] Clock& clock() { return clock_; }
     // As of ClientTls, now. Requests that leave in one turn of the loop look at the files once.
     [[nodiscard]] std::shared_ptr<const TlsPemData> tls_texts();
+    // The same, but possibly a few seconds old.
+    [[nodiscard]] std::shared_ptr<const TlsPemData> recent_tls_texts();
     [[nodiscard]] CurlHandles& handles() { return handles_; }
     // Its changes wake every job that has an alarm.
     [[nodiscard]] NameCache& names() { return names_; }
@@ -89,6 +91,7 @@ private:
     ClientTls tls_;
     std::shared_ptr<const TlsPemData> tls_texts_;
     bool tls_looked_at_{false};
+    SteadyTime tls_recent_until_{SteadyTime::min()};
     CurlHandles handles_;
     NameCache names_;
     std::size_t connections_max_;  // per origin

@@ -90,7 +90,10 @@ Result<void> CurlTransfer::prepare() {
 
 void CurlTransfer::take_connection() {
     CurlHandles& handles = loop_->handles();
-    handle_ = job_.admitted ? handles.take(request_.url, loop_->tls_texts()) : handles.make(request_.url, loop_->tls_texts());
+    // A periodic request need not check the files each time, unless it opens a connection.
+    const bool keeps_connection = request_.patient && handles.has_idle(request_.url);
+    std::shared_ptr<const TlsPemData> tls = keeps_connection ? loop_->recent_tls_texts() : loop_->tls_texts();
+    handle_ = job_.admitted ? handles.take(request_.url, std::move(tls)) : handles.make(request_.url, std::move(tls));
     host_name_ = name_to_resolve(request_.url, options_);
     needs_address_ = !host_name_.empty() && !handle_->connected();
     if (needs_address_) loop_->names().refresh(host_name_);

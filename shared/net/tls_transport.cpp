@@ -6,6 +6,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <mutex>
+#include <utility>
 
 #include "shared/net/openssl.hpp"
 #include "shared/net/server_tls.hpp"
@@ -74,6 +75,8 @@ public:
     }
 
     Task<ReadResult> read_some(asio::mutable_buffer into) override {
+        // Right after a response, the next request has rarely arrived.
+        if (std::exchange(has_written_, false) && SSL_has_pending(ssl_.get()) == 0) co_await ready(Want::kRead);
         while (true) {
             std::size_t size = 0;
             ERR_clear_error();
@@ -90,6 +93,7 @@ public:
     }
 
     Task<bool> write(Pieces pieces) override {
+        has_written_ = true;
         if (asio::buffer_size(pieces) <= kJoinedMax) {
             std::string all;
             all.reserve(asio::buffer_size(pieces));
@@ -138,6 +142,7 @@ private:
     std::string refusal_;
     bool authenticated_{false};
     bool broken_{false};
+    bool has_written_{false};  // since the last read
     std::size_t unpaused_{0};
 
     // On a worker thread: with P-384, which a system's crypto policy may choose, one step takes several milliseconds.

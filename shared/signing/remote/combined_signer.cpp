@@ -35,6 +35,11 @@ std::vector<PublicKey> CombinedSigner::keys() const {
     return all;
 }
 
+std::size_t CombinedSigner::key_count() const {
+    if (local_keys_.empty() || remote_->key_count() == 0) return local_->key_count() + remote_->key_count();
+    return keys().size();
+}
+
 // Removes the local keys from `keys` and returns them.
 std::vector<PublicKey> CombinedSigner::split(std::vector<PublicKey>& keys) const {
     const auto remote =

@@ -17,6 +17,7 @@ public:
     void on_keys();
 
     [[nodiscard]] std::vector<PublicKey> keys() const override;
+    [[nodiscard]] std::size_t key_count() const override;
     [[nodiscard]] std::vector<std::vector<PublicKey>> by_place(std::vector<PublicKey> keys) const override;
     void prepare(const Root& signing_root, std::size_t signatures) override;
     // Each signer handles its own keys. Fails only if no signature was produced.
