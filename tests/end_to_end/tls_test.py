@@ -40,6 +40,24 @@ class Tls(RigTest):
         wait_until(lambda: self.chain.totals(range(1000)).included, TIMEOUT, "an attestation", describe=primary.process.last_lines)
         self.assertEqual(primary.process.stop(), 0)
 
+    def test_a_certificate_that_one_protector_has_seen_reaches_all_programs(self):
+        data = self.make_directory("primary-data")
+        Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, [*NO_DETECTION, "--data-dir", data]).wait_ready()
+        files = [pathlib.Path(folder, "peer-certificates.pem") for folder in (data, self.cluster.members[1].data)]
+        admin = pathlib.Path(self.cluster.path("admin", "admin.pem"))
+
+        def holders():
+            return [file for file in files if file.exists() and admin.read_text(encoding="ascii") in file.read_text(encoding="ascii")]
+
+        time.sleep(11)  # two rounds, after which all know each other's certificates
+        self.assertEqual(holders(), [])
+        context = ssl.create_default_context(cafile=self.cluster.path("admin", "ca.pem"))
+        context.load_cert_chain(admin, admin.with_suffix(".key"))
+        with contextlib.closing(http.client.HTTPSConnection("127.0.0.1", self.cluster.members[0].port, context=context)) as connection:
+            connection.request("GET", "/v1/status")
+            self.assertEqual(connection.getresponse().status, 200)
+        wait_until(lambda: holders() == files, 60, "the operator's certificate to be passed on")
+
     def test_renewed_certificate_is_shown_after_sighup(self):
         control = free_port()
         argv = primary_argv(self.chain.nodes, self.keystores, self.cluster.file, "--listen", f"127.0.0.1:{free_port()}",

@@ -103,6 +103,24 @@ TEST_F(KeySyncTest, AlarmsTravelEncrypted_AndTheLaterChangeOfEachWins) {
     EXPECT_THAT(traffic, ::testing::Not(::testing::HasSubstr("secret")));
 }
 
+TEST_F(KeySyncTest, TheTagIsConstantUntilTheOtherInstanceNeedsAMessage) {
+    const auto settled_tag = [this] {
+        for (int i = 0; i < 3; ++i) EXPECT_TRUE(synchronise());
+        return primary.manager->sync_tag();
+    };
+    EXPECT_EQ(primary.manager->sync_tag(), "");
+    const std::string idle = settled_tag();
+    EXPECT_NE(idle, "");
+    EXPECT_EQ(settled_tag(), idle);
+    primary.manager->share_fees({"digest", 1});
+    EXPECT_NE(primary.manager->sync_tag(), idle);
+    primary.import({sealed(0)});
+    EXPECT_EQ(primary.manager->sync_tag(), "") << "until the change is confirmed";
+    const std::string before_restart = settled_tag();
+    secondary.start();
+    EXPECT_THAT(settled_tag(), ::testing::Not(::testing::AnyOf("", before_restart)));
+}
+
 TEST_F(KeySyncTest, AVersionThatIgnoresAlarmsIsNamedUntilItIsUpgraded) {
     std::string older = env.run(secondary.manager->write_sync_message("primary")).value();
     const std::string_view field = R"(,"alarms":{})";
