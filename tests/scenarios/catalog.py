@@ -200,11 +200,6 @@ def claims(figures: Figures) -> str:
         "{clusters} DV clusters, and {undisturbed} without a fault or action.").format_map(figures)
 
 
-def idle_traffic(figures: Figures) -> str:
-    return table("Machine | GB a month | With 0.3.0",
-                 [(name.capitalize(), size, figures["baseline"][name]) for name, size in figures["gb_per_month"].items()])
-
-
 MIXED_PAIR = sentence("With {from}: each pair completed {steps} steps. A mixed pair took at most {delay_max_s} s longer for a step.")
 def study(name: str, count: int, columns: dict[str, str], limit: str = "") -> Proof:
     """`columns` maps each heading to a template for a row's figures. `limit` says what the runs over the limit did."""
@@ -288,7 +283,7 @@ PROOFS = [
     Proof("split-guard", split_guard, older_release=True),
     Proof("mixed-pair", MIXED_PAIR, older_release=True),
     Proof("mixed-pair-2644558", MIXED_PAIR, command="mixed-pair --from 2644558", older_release=True),
-    Proof("idle-traffic", idle_traffic, older_release=True),
+    Proof("idle-traffic", medians, older_release=True),
     Proof("distributed-life", sentence("{slots} slots had {done[attestation]} attestations and {done[proposal]} blocks. The handover took "
                                        "{handover_slots} slots and cost {lost_in_handover} duties of all kinds."), namespaces=True, older_release=True),
     Proof("charon", sentence("Behind Charon: {behind_charon[attestations][0]} attestations in {behind_charon[slots]} slots. After the move: "
