@@ -50,7 +50,8 @@ void CertificateWatch::renew(WallTime now) {
         problem_ = reloaded.error().message;
         log_error("Cannot reload the TLS certificates; keeping the previous ones: {}", problem_);
     }
-    read(now);
+    // After a failure, the files are not the certificates in use.
+    reloaded ? read(now) : warn_of_expiry(now);
 }
 
 void CertificateWatch::read(WallTime now) {

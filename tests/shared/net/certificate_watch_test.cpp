@@ -91,6 +91,7 @@ TEST_F(CertificateWatchTest, RenewedFiles_AreLoadedUnlessInvalid) {
     time.advance(std::chrono::minutes{2});
     EXPECT_TRUE(certificates.changed()) << "the reload is retried";
     EXPECT_EQ(reloads, 2);
+    EXPECT_LT(*certificates.certificate_expires() - now, 91 * kDay) << "the previous certificate is still in use";
     reloaded = success();
     time.advance(std::chrono::minutes{2});
     EXPECT_FALSE(certificates.changed());
