@@ -664,7 +664,14 @@ Task<Result<void>> Manager::set_pairing(PairingRecord pairing) {
 Task<void> Manager::wait_for_changes(SteadyTime deadline) {
     const std::uint64_t before = key_registry_.changes();
     bool in_time = true;
-    while (key_registry_.changes() == before && in_time) in_time = co_await changed_.wait_until(deps_.clock, deadline);
+    waits_ = true;
+    while (key_registry_.changes() == before && in_time && waits_)
+        in_time = co_await changed_.wait_until(deps_.clock, deadline);
+}
+
+void Manager::end_wait() {
+    waits_ = false;
+    changed_.notify_all();
 }
 
 }  // namespace holdfast::keymanager

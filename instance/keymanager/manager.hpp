@@ -145,8 +145,9 @@ public:
     Task<Result<SyncResult>> read_sync_message(std::string text);
     // Changes when the other instance needs a new message. Empty until both instances have each other's changes.
     [[nodiscard]] std::string sync_tag() const;
-    // Waits for a local change or for `deadline`.
+    // Waits for a local change, for end_wait() or for `deadline`.
     Task<void> wait_for_changes(SteadyTime deadline);
+    void end_wait();
 
 private:
     struct Decryption;
@@ -192,6 +193,7 @@ private:
     TaskMutex changing_;  // serialises requests that change keys
     TaskMutex saving_;
     bool unsaved_{false};
+    bool waits_{false};  // in wait_for_changes()
     mutable std::optional<SteadyTime> unconfirmed_since_;
     Notifier changed_;  // a row has changed, or a partner has confirmed changes
 

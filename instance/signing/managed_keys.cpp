@@ -12,7 +12,6 @@
 #include "shared/base/random.hpp"
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/text.hpp"
-#include "shared/base/tick.hpp"
 #include "shared/ethereum/gas_limit.hpp"
 #include "shared/ethereum/ssz.hpp"
 #include "shared/ethereum/voluntary_exit.hpp"
@@ -399,6 +398,12 @@ std::string ManagedKeys::pair_sync_tag() const {
     return own.empty() ? own : own + primary_sync_tag_;
 }
 
+void ManagedKeys::on_primary_sync_tag(std::string tag) {
+    // Slower polls would delay changes.
+    if (settings_.failover_times().poll_interval <= kKeySyncPause) primary_sync_tag_ = std::move(tag);
+    if (!idle_tag_.empty() && pair_sync_tag() != idle_tag_) manager_.end_wait();
+}
+
 Task<void> ManagedKeys::sync_with_primary() {
     for (;;) {
         // Taken before the exchange, which therefore covers all that the tags stand for.
@@ -417,8 +422,10 @@ Task<void> ManagedKeys::sync_with_primary() {
             }
         }
         co_await manager_.wait_for_changes(clock_.steady() + kKeySyncPause);
-        while (read && !covered.empty() && pair_sync_tag() == covered && clock_.steady() < due)
-            co_await manager_.wait_for_changes(next_aligned_tick(clock_.steady(), kKeySyncPause / 2));
+        if (!read || covered.empty() || pair_sync_tag() != covered) continue;
+        idle_tag_ = covered;
+        co_await manager_.wait_for_changes(due);
+        idle_tag_.clear();
     }
 }
 

@@ -89,7 +89,7 @@ public:
     // The primary reports its tag in each poll, so that no messages are needed while neither side changes.
     [[nodiscard]] std::string sync_tag() const { return manager_.sync_tag(); }
     // Empty if the poll failed or had no tag.
-    void on_primary_sync_tag(std::string tag) { primary_sync_tag_ = std::move(tag); }
+    void on_primary_sync_tag(std::string tag);
 
 private:
     Executor executor_;
@@ -111,6 +111,7 @@ private:
     ManagedBackends backends_;
     LogThrottle sync_problem_;
     std::string primary_sync_tag_;
+    std::string idle_tag_;  // pair_sync_tag() while no message is needed, otherwise empty
     bool refused_by_primary_{false};
     bool lacks_changes_of_primary_{false};
 
