@@ -472,17 +472,19 @@ Task<Result<ProducedBlock>> HttpBeaconNode::produce_block(BlockRequest request, 
 // proxy, or Nimbus from Gloas on, responds to the other route with the same 404.
 Task<Result<ChainBlock>> HttpBeaconNode::block(std::string block_id, SteadyTime deadline) {
     constexpr Duration kFullBlocksFor = std::chrono::minutes{10};
-    const bool tries_blinded = clock_.steady() >= full_blocks_until_;
     bool is_missing = false;
-    if (tries_blinded) {
-        Result<ChainBlock> blinded = co_await read_block(block_id, true, deadline);
+    if (const SteadyTime now = clock_.steady(); now >= full_blocks_until_) {
+        // A proxy may never respond on this route.
+        const SteadyTime halfway = now + (deadline - now) / 2;
+        Result<ChainBlock> blinded = co_await read_block(block_id, true, halfway);
         if (blinded) co_return blinded;
         is_missing = blinded.error().code == ErrorCode::kNotFound;
         if (!is_missing) full_blocks_until_ = clock_.steady() + kFullBlocksFor;
-        if (blinded.error().code == ErrorCode::kTimeout) co_return blinded;
     }
     Result<ChainBlock> full = co_await read_block(std::move(block_id), false, deadline);
     if (full && is_missing) full_blocks_until_ = clock_.steady() + kFullBlocksFor;
+    // This route is no better.
+    if (!full && full.error().http_status != 0) full_blocks_until_ = SteadyTime::min();
     // From Gloas on, blocks have no payload.
     if (full && full.value().fork >= ForkName::kGloas) full_blocks_until_ = SteadyTime::max();
     co_return full;

@@ -2,7 +2,7 @@
 import collections
 import json
 import pathlib
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from harness import clock, http_json, simulation
 from harness.cluster import Instance, Primary
@@ -15,7 +15,7 @@ TOKEN = "0123456789abcdef" * 4
 KEY_SYNC = "/v1/keymanager/letters"
 
 
-def serve_proxy(target: str, counts: collections.Counter[str], blocked: set[str]) -> str:
+def serve_proxy(target: str, counts: collections.Counter[str], blocked: set[str], hanging: Collection[str] = ()) -> str:
     """Counts requests by path. It responds with 404 to endless responses, and to paths that contain one of `blocked`."""
     simulated = simulation.current()
     assert simulated
@@ -24,7 +24,9 @@ def serve_proxy(target: str, counts: collections.Counter[str], blocked: set[str]
         def do_GET(self) -> None:
             assert simulated
             counts[self.path] += 1
-            if any(part in self.path for part in ("/events", "/presence", *blocked)):
+            if any(part in self.path for part in hanging):
+                clock.sleep(60)
+            elif any(part in self.path for part in ("/events", "/presence", *blocked)):
                 self.respond(404)
             else:
                 self.forward(simulated, target)
@@ -87,6 +89,12 @@ class KeySyncTest(RigTest):
             instance.start().wait_ready()
             self.assert_changes_arrive_within_a_second(f"restart {number}")
 
+    def test_slow_polls_delay_no_change(self) -> None:
+        self.secondary.process.kill()
+        self.secondary.argv += ["--poll-interval", "3s"]
+        self.secondary.start().wait_state(ARMED)
+        self.assert_changes_arrive_within_a_second("slow polls")
+
     def test_without_polls_messages_are_sent_every_second(self) -> None:
         self.blocked.add("/healthz")
         clock.sleep(2)
@@ -102,7 +110,8 @@ class BlocksTest(RigTest):
     def start_instances(self) -> None:
         self.requests: collections.Counter[str] = collections.Counter()
         self.blocked: set[str] = set()
-        node = serve_proxy(self.chain.nodes[0], self.requests, self.blocked)
+        self.hanging: set[str] = set()
+        node = serve_proxy(self.chain.nodes[0], self.requests, self.blocked, self.hanging)
         self.primary = Primary(self.run_, [node], self.keystores, self.cluster, ["--fee-recipient", FEE_RECIPIENT]).wait_ready()
 
     def reads_in(self, epoch: int) -> dict[str, list[int]]:
@@ -120,6 +129,15 @@ class BlocksTest(RigTest):
         self.assert_inclusion_is_seen(3)
         self.assertEqual(self.reads_in(21), {"blinded_blocks": [], "blocks": [1] * 8})
         self.assert_inclusion_is_seen(21)
+
+    def test_a_hanging_route_costs_a_restart_less_than_a_slot(self) -> None:
+        self.chain.time.wait_slot(self.slots_of(3).start + 2, 0.5)
+        self.hanging.add("/blinded_blocks/")
+        self.primary.process.kill()
+        self.primary.start().wait_ready()
+        for slot in self.slots_of(3)[4:]:
+            score = self.after(slot)
+            self.assertEqual(score.included, score.due, slot)
 
     def test_a_proxy_may_block_the_route_for_a_while(self) -> None:
         self.blocked.add("/blinded_blocks/")

@@ -532,6 +532,14 @@ TEST_F(ChainBlocksTest, AMissingBlockDoesNotEndTheUseOfBlindedOnes) {
     EXPECT_EQ(read(blinded_block), Paths{kBlinded});
 }
 
+TEST_F(ChainBlocksTest, BlindedBlocksAreTriedAgainIfFullOnesAreRefused) {
+    const HttpResponse blocked = net::make_error(403, "blocked");
+    serve(net::make_error(502, "bad gateway"), blocked);
+    read(std::nullopt);
+    serve(ssz(blinded_block), blocked);
+    EXPECT_EQ(read(blinded_block), Paths{kBlinded});
+}
+
 TEST_F(ChainBlocksTest, OnlyTheRouteForFullBlocksSaysThatOneIsMissing) {
     serve(not_found, net::make_error(503, "syncing"));
     read(std::nullopt);
