@@ -48,7 +48,7 @@ Task<net::Reply> Service::answer(net::ServerRequest request) {
     std::optional<net::TaggedServer::Asked> asked = is_repeated ? tags_.expand(request) : net::TaggedServer::Asked{};
     if (!asked) co_return net::TaggedServer::unknown_tag();
     Client client = make_client(parts_.tls, request.common_name, request.peer);
-    Question question{route, std::move(client), std::move(request), {}, !asked->has.empty()};
+    Question question{route, std::move(client), std::move(request), {}, asked->has_tag()};
     Refused refused = refuse(question);
     if (refused) co_return std::move(*refused);
     HttpResponse response = co_await perform(question);

@@ -51,6 +51,9 @@ public:
     struct Asked {
         std::string has{};                         // empty if the client uses no tags
         std::shared_ptr<const Request> request{};  // null if it gets no tag
+
+        // The client has received a tag, so no proxy drops the headers.
+        [[nodiscard]] bool has_tag() const { return !has.empty() && has.front() != '.'; }
     };
 
     // Completes a short request. Returns nothing if its tag is unknown: the response is then unknown_tag().

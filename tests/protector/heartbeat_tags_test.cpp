@@ -26,7 +26,7 @@ struct HeartbeatTagsTest : NodesTest {
     std::unique_ptr<protection::QuorumMember> secondary;
     std::uint64_t request_id{0};
     int last_status{0};
-    std::string dropped_header;  // by a proxy, from responses
+    std::string dropped_headers{"none"};  // by a proxy, from responses: the start of their names
 
     void SetUp() override {
         use_cluster(1, 1);
@@ -50,7 +50,7 @@ struct HeartbeatTagsTest : NodesTest {
         net::Reply reply = co_await nodes.at("p1")->service.answer(std::move(request));
         auto& response = std::get<net::HttpResponse>(reply);
         last_status = response.status;
-        std::erase_if(response.headers, [this](const net::Header& header) { return header.name == dropped_header; });
+        std::erase_if(response.headers, [this](const net::Header& header) { return header.name.starts_with(dropped_headers); });
         co_return reply;
     }
     Result<protection::HeartbeatAnswer> send(protection::QuorumMember& from, const Beat& beat = {}) {
@@ -112,8 +112,17 @@ TEST_F(HeartbeatTagsTest, ARestartedProtectorReportsNoEarlierHeartbeat) {
 
 TEST_F(HeartbeatTagsTest, AResponseWithoutItsAgesIsAFailure) {
     settle();
-    dropped_header = protection::kAgesHeader;
+    dropped_headers = protection::kAgesHeader;
     EXPECT_FALSE(send(*secondary));
+}
+
+TEST_F(HeartbeatTagsTest, BehindAProxyThatDropsOurHeaders_HeartbeatsStayComplete) {
+    dropped_headers = "holdfast-";
+    ASSERT_TRUE(send(*primary));
+    for (const int age : {100, 200, 300}) {
+        time.advance(milliseconds{100});
+        EXPECT_EQ(heard_of_primary().value_or(Heard{}).age, milliseconds{age});
+    }
 }
 
 TEST_F(HeartbeatTagsTest, AgesMustMatchTheList) {
