@@ -1,4 +1,4 @@
-// The only signer that duties have. signing_guard.cpp lists every condition under which a key signs.
+// The only signer that duties have. It is the last of the three decisions on a signature (docs/develop/audit.md).
 #pragma once
 
 #include <functional>
