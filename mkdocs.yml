@@ -74,6 +74,7 @@ nav:
       - develop/architecture.md
       - develop/extending.md
       - develop/audit.md
+      - develop/chain-split-rules.md
       - develop/dependencies.md
       - develop/beacon-clients.md
       - develop/simulator.md
