@@ -219,7 +219,7 @@ paths:
           description: >-
             During the caller's hold in a chain split, `SINCE_SLOT-LOST_PERCENT-COMMON_SLOT`; after `holdfast accept-branch`,
             `accepted-COMMAND_SLOT-COMMON_SLOT`. Both are without the last part if that is
-            unknown. Relayed as at most 400 printable ASCII characters. Protectors of 0.3.0 and earlier ignore it.
+            unknown. Relayed as at most 400 printable ASCII characters.
           schema:
             type: string
         - name: nodes
