@@ -79,7 +79,6 @@ nav:
       - develop/beacon-clients.md
       - develop/simulator.md
       - develop/testing.md
-      - develop/scenarios.md
       - develop/models.md
       - develop/test-data.md
       - develop/releasing.md

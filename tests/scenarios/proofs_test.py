@@ -10,7 +10,7 @@ from harness.baseline import Samples, compare, judge
 from harness.processes import ProcessError, program
 
 from scenarios.catalog import PROOFS, Proof, medians
-from scenarios.prove_all import PAGE, ROOT, rendered, updated
+from scenarios.prove_all import ROOT, page_of, rendered, updated
 from scenarios.prove_footprint import COSTS, judge_growth
 
 SCRIPTS = sorted(path.name for path in (ROOT / "scripts" / "proofs").iterdir())
@@ -27,9 +27,8 @@ class Scripts(unittest.TestCase):
 
     def test_all_runs_each_and_has_a_section_for_it(self) -> None:
         self.assertEqual({proof.arguments(True)[0] for proof in PROOFS}, set(SCRIPTS) - WITHOUT_A_SECTION)
-        page = PAGE.read_text(encoding="utf-8")
         for proof in PROOFS:
-            self.assertTrue(proof.title or f"<!-- {proof.name} -->" in page, proof.name)
+            self.assertTrue(proof.title or f"<!-- {proof.name} -->" in page_of(proof).read_text(encoding="utf-8"), proof.name)
 
 
 class ResultsPage(unittest.TestCase):

@@ -20,7 +20,8 @@ from typing import Any
 from .catalog import PROOFS, Proof
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs" / "develop" / "results.md"
+PAGE = ROOT / "tests" / "results.md"
+MANUAL_PAGE = ROOT / "docs" / "develop" / "results.md"  # the few figures that users need
 
 
 @dataclasses.dataclass(frozen=True)
@@ -36,7 +37,8 @@ def arguments() -> argparse.Namespace:
                         help="more arguments for one test, such as: --with distributed-speed '--charon /opt/charon'")
     parser.add_argument("--full", action="store_true", help="run each test at its default length, which takes many hours")
     parser.add_argument("--list", action="store_true", help="show what would run and what is missing, and exit")
-    parser.add_argument("--page", type=pathlib.Path, default=PAGE, metavar="FILE", help="default: docs/develop/results.md")
+    parser.add_argument("--page", type=pathlib.Path, metavar="FILE",
+                        help="default: docs/develop/results.md if that has the test's section, otherwise tests/results.md")
     parser.add_argument("--logs", type=pathlib.Path, default=ROOT / "build" / "proofs", metavar="DIR", help="default: build/proofs")
     options = parser.parse_args()
     options.extra = {name: shlex.split(words) for name, words in options.extra}
@@ -110,6 +112,10 @@ def run(proof: Proof, options: argparse.Namespace, build: str) -> Outcome:
                             f"{describe_machine()}, load {load:.1f}.")
 
 
+def page_of(proof: Proof) -> pathlib.Path:
+    return MANUAL_PAGE if f"<!-- {proof.name} -->" in MANUAL_PAGE.read_text(encoding="utf-8") else PAGE
+
+
 def updated(page: str, proof: Proof, text: str) -> str:
     """The page with this text between the test's two markers. A test without markers gets a section at the end."""
     begin, end = f"<!-- {proof.name} -->", f"<!-- /{proof.name} -->"
@@ -139,7 +145,8 @@ def main() -> int:
         outcome = run(proof, options, build)
         hint = f": see {options.logs / proof.name}.out and .log" if outcome.verdict == "failed" else ""
         print(f"{outcome.verdict} after {time.monotonic() - started:.0f} s{hint}", flush=True)
-        options.page.write_text(updated(options.page.read_text(encoding="utf-8"), proof, outcome.text), encoding="utf-8")
+        page = options.page or page_of(proof)
+        page.write_text(updated(page.read_text(encoding="utf-8"), proof, outcome.text), encoding="utf-8")
         results[outcome.verdict].append(proof.name)
     if not options.list:
         print(json.dumps({"proof": "all", "holds": not results["failed"], **results}))

@@ -1,4 +1,4 @@
-// holdfast-scenarios: generates, runs, judges and shrinks scenarios in virtual time (docs/develop/scenarios.md).
+// holdfast-scenarios: generates, runs, judges and shrinks scenarios in virtual time (tests/world/README.md).
 #include <algorithm>
 #include <charconv>
 #include <fstream>

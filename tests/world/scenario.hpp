@@ -50,7 +50,7 @@ inline constexpr std::uint64_t kWrongFeeRecipient = 0xEE;
     return x ^ (x >> 31U);
 }
 
-// docs/develop/scenarios.md describes each.
+// tests/world/README.md describes each.
 enum class FaultKind : std::uint8_t {
     // `targets` are instances.
     kKill,
@@ -183,7 +183,7 @@ struct Fault {
     [[nodiscard]] bool overlaps(Time from, Time to) const { return start <= to && from < end(); }
 };
 
-// What the operator does, by the manual. docs/develop/scenarios.md describes each.
+// What the operator does, by the manual. tests/world/README.md describes each.
 enum class ActionKind : std::uint8_t {
     // `target` is an instance.
     kFailover,  // `amount` 1: forced

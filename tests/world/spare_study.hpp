@@ -1,4 +1,4 @@
-// Outages during which the operator runs a spare client (docs/develop/scenarios.md).
+// Outages during which the operator runs a spare client (tests/world/README.md).
 #pragma once
 
 #include "tests/world/studies.hpp"

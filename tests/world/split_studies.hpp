@@ -1,4 +1,4 @@
-// Generated scenarios for invariant S6, in the layout of `holdfast setup` on the mainnet preset (docs/develop/scenarios.md).
+// Generated scenarios for invariant S6, in the layout of `holdfast setup` on the mainnet preset (tests/world/README.md).
 #pragma once
 
 #include "tests/world/studies.hpp"

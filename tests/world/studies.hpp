@@ -1,4 +1,4 @@
-// Lists of scenarios whose results are counted against a limit (docs/develop/scenarios.md).
+// Lists of scenarios whose results are counted against a limit (tests/world/README.md).
 #pragma once
 
 #include <functional>

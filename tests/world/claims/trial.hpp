@@ -10,7 +10,7 @@
 
 namespace holdfast::world {
 
-// docs/develop/scenarios.md describes each.
+// tests/world/README.md describes each.
 enum class Claim : std::uint8_t {
     kNoAction,
     kAdvice,

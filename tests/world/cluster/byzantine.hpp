@@ -1,4 +1,4 @@
-// What the Byzantine peers of a cluster send (docs/develop/scenarios.md). They collude and see every message as it is sent, but
+// What the Byzantine peers of a cluster send (tests/world/README.md). They collude and see every message as it is sent, but
 // sign only with their own keys.
 #pragma once
 

@@ -1,4 +1,4 @@
-// The properties of a distributed validator cluster (docs/develop/scenarios.md).
+// The properties of a distributed validator cluster (tests/world/README.md).
 #pragma once
 
 #include "tests/world/judge/judge.hpp"
