@@ -17,7 +17,7 @@ ABOUT_CHECKS = """\
 A failing check is reported as a [problem](#problems), which has the action. A check's
 [class](../concepts/failover.md#what-moves-duty) determines whether duty moves. "503" marks the checks that make
 `/healthz` fail. A degraded instance stays ready, so `/readyz` can be 200 meanwhile. `protectors` is a safety stop if a quorum
-responds but refuses attestations. With a 0.1.0 secondary, `halts` leaves the primary's `/healthz` at 200."""
+responds but refuses attestations."""
 ABOUT_STOPS = """\
 These are all the ways in which signing stops. One that may need an operator is critical in alerts and notifications. During a
 routine wait the check passes, and the alert is a warning."""

@@ -10,7 +10,14 @@ from harness.cluster import Instance
 from harness.http_server import Handler, Server
 from harness.pair import Secondary
 from harness.processes import run_program
-from harness.rig import FEE_RECIPIENT, NO_DETECTION, TIMEOUT, RigTest, check_of, slow_blocks
+from harness.rig import (
+    FEE_RECIPIENT,
+    NO_DETECTION,
+    TIMEOUT,
+    RigTest,
+    check_of,
+    slow_blocks,
+)
 from harness.split_pair import EPOCH, START, hold_of, set_branch, signed_sources
 from harness.webhook import Receiver
 
