@@ -22,6 +22,14 @@ def joint_restart(slot: int, epoch_slots: int) -> Limit:
     return Limit("the rest of the epoch after a joint restart", range(slot, ((slot + 1) // epoch_slots + 1) * epoch_slots))
 
 
+def old_heads(restart: int, heads: Mapping[int, Collection[Head]], epoch_slots: int) -> Limit:
+    """After a joint restart in slot `restart`, all duties wait while the nodes respond, but none has a head of the last quarter of an
+    epoch. `heads` has the nodes' heads by the slot in which they were read."""
+    return Limit("the wait for a recent head after a joint restart",
+                 {slot for slot, seen in heads.items()
+                  if slot >= restart and seen and all(4 * (slot - head.slot) > epoch_slots for head in seen)}, KINDS)
+
+
 def rival_branch(heads: Mapping[int, Collection[Head]], orphans: Collection[Head], epoch_slots: int) -> Limit:
     """After a joint restart without finality, attestations resume when the nodes agree, or two epochs after the rival branch's
     last block. `heads` has the nodes' heads by the slot in which they were read."""

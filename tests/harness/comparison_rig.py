@@ -27,6 +27,7 @@ class Phase:
     notes: dict[str, Any] = dataclasses.field(default_factory=dict)
     limits: list[Limit] = dataclasses.field(default_factory=list)
     holds: list[tuple[str, range]] = dataclasses.field(default_factory=list)  # role and slots
+    joint_restart: int | None = None  # its slot
     restart_without_finality: bool = False
     problems: list[str] = dataclasses.field(default_factory=list)
 

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable
 
 from harness import http_json
-from harness.accepted_limits import denied_slashing, joint_restart
+from harness.accepted_limits import denied_slashing
 from harness.comparison_rig import (
     LOCAL_NODE,
     RECOVERY_SECONDS,
@@ -200,7 +200,7 @@ def power_cut_everywhere(rig: ComparisonRig, phase: Phase) -> None:
     for machine in rig.machines:
         machine.must("systemctl", "start", "basic.target")
     wait_until(lambda: all(machine.show(PROTECTOR)["ActiveState"] == "active" for machine in rig.machines), RECOVERY_SECONDS, "the protectors")
-    phase.limits.append(joint_restart(rig.time.slot(), rig.time.slots_per_epoch))
+    phase.joint_restart = rig.time.slot()
     rig.wait_for_node(rig.primary, phase)
     rig.wait_slots(rig.time.slots_per_epoch)
 

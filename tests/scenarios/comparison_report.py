@@ -2,7 +2,13 @@
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from harness.accepted_limits import Head, needless_hold, rival_branch
+from harness.accepted_limits import (
+    Head,
+    joint_restart,
+    needless_hold,
+    old_heads,
+    rival_branch,
+)
 from harness.comparison_rig import Phase
 from harness.duty_count import ATTESTATIONS, KINDS, Duty, excess_losses, totals
 from harness.machine_devnet import HOLDFAST_KEYS, PLAIN_KEYS
@@ -17,6 +23,8 @@ def phase_figures(phase: Phase, duties: Sequence[Duty], heads: Mapping[int, Coll
     """`heads` has the heads of the pair's nodes in each slot of the phase, and `orphans` those that are not canonical."""
     due = {client: [duty for duty in duties if duty.slot in phase.slots and duty.validator in keys] for client, keys in CLIENTS.items()}
     limits = [*phase.limits, *(needless_hold(slots, due["plain"], SYNC_SEATS) for _, slots in phase.holds)]
+    if phase.joint_restart is not None:
+        limits += [joint_restart(phase.joint_restart, EPOCH_SLOTS), old_heads(phase.joint_restart, heads, EPOCH_SLOTS)]
     if phase.restart_without_finality:
         limits.append(rival_branch(heads, orphans, EPOCH_SLOTS))
     problems = phase.problems + excess_losses(due["holdfast"], due["plain"], len(phase.slots), limits)

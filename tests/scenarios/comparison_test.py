@@ -9,6 +9,7 @@ from harness.accepted_limits import (
     denied_slashing,
     joint_restart,
     needless_hold,
+    old_heads,
     rival_branch,
 )
 from harness.comparison_rig import Phase
@@ -91,6 +92,17 @@ class Counting(unittest.TestCase):
         self.assertIn("Holds: 1.\n\n- **Fault:** The primary held for 3 slots, in which the pair lost 1 attestation.", text)
         self.assertIn("applied for 6 slots and cost 5 attestations.", text)
 
+    def test_reports_the_wait_for_a_recent_head_and_fails_beyond_it(self) -> None:
+        def figures(recent_from: int, restart: int | None) -> dict[str, Any]:
+            """Holdfast loses all attestations before slot 16. The restart's own epoch ends with slot 7."""
+            due = [Duty(ATTESTATIONS, slot, key, key != 0 or slot >= 16) for slot in range(6, 20) for key in (0, PLAIN_KEYS[0])]
+            heads = {slot: [Head(slot if slot >= recent_from else 1, "root")] for slot in range(6, 20)}
+            return phase_figures(Phase("a", "Fault", range(6, 20), joint_restart=restart), due, heads, [])
+
+        self.assertEqual([figures(*case)["holds"] for case in ((13, 6), (12, 6), (16, None))], [True, False, False])
+        self.assertIn("the wait for a recent head after a joint restart, applied for 7 slots and cost 7 attestations.",
+                      render({"phases": {"a": figures(13, 6)}, "slashable": 0, "messages_checked": 4}))
+
     def test_finds_holds_in_a_log(self) -> None:
         lines = [(2, "Chain split: holding, because"), (3, "Chain split: holding as before the restart"),
                  (4, "Chain split: the hold has ended"), (5, "slot 5"), (7, "Chain split: holding, because")]
@@ -144,6 +156,11 @@ class AcceptedLimits(unittest.TestCase):
         limit = denied_slashing(1, 10, 8)
         covered = [(slot, key) for slot in (9, 10, 26, 27) for key in (0, 1) if limit.covers(Duty(BLOCKS, slot, key, False))]
         self.assertEqual(covered, [(10, 1), (26, 1)])
+
+    def test_the_wait_for_a_head_counts_only_while_all_responding_nodes_are_behind(self) -> None:
+        old, recent = Head(1, "old"), Head(6, "recent")
+        heads = {4: [old], 5: [], 6: [old], 7: [old, old], 8: [old, recent], 9: [old, recent], 10: [Head(10, "new")]}
+        self.assertEqual(old_heads(5, heads, 8).slots, {6, 7, 9})
 
     def test_a_rival_branch_counts_until_the_nodes_agree_or_for_two_epochs(self) -> None:
         old, orphan, new = Head(1, "old"), Head(2, "orphan"), Head(3, "new")
