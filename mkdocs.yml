@@ -74,6 +74,8 @@ nav:
       - develop/architecture.md
       - develop/extending.md
       - develop/audit.md
+      - develop/slashing-protection-rules.md
+      - develop/failover-rules.md
       - develop/chain-split-rules.md
       - develop/dependencies.md
       - develop/beacon-clients.md
