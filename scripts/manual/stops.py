@@ -11,7 +11,8 @@ from .problems import alert_link, read_rows, value_of
 
 PAGE = ROOT / "docs/operate/alerts.md"
 SOURCE = ROOT / "shared/health/checks.cpp"
-NEEDS_OPERATOR = {"kTime": "no", "kCause": "if the cause lasts", "kOperator": "yes", "kStart": "yes"}
+# By StopEnd. The stops with another end have their own `exit` and `alert`.
+NEEDS_OPERATOR = {"kCause": "if the cause lasts", "kOperator": "always"}
 CLASSES = {"kUnable": "unable", "kSafetyStop": "safety stop"}
 ABOUT_CHECKS = """\
 A failing check is reported as a [problem](#problems), which has the action. A check's
@@ -19,8 +20,9 @@ A failing check is reported as a [problem](#problems), which has the action. A c
 `/healthz` fail. A degraded instance stays ready, so `/readyz` can be 200 meanwhile. `protectors` is a safety stop if a quorum
 responds but refuses attestations."""
 ABOUT_STOPS = """\
-These are all the ways in which signing stops. One that may need an operator is critical in alerts and notifications. During a
-routine wait the check passes, and the alert is a warning."""
+Signing stops only in the following ways. A stop that may need an operator is critical in alerts and notifications. Most are reported
+by a [health check](#health-checks), whose row gives the condition:"""
+ABOUT_OTHER_STOPS = "The others have their own alerts, which for a routine wait are only warnings:"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -69,13 +71,19 @@ def read_stops() -> list[Stop]:
     return [stop for check in read_checks() for stop in check.stops]
 
 
+def render_stops(stops: list[Stop]) -> str:
+    reported = table(["Needs an operator", "Checks"], (
+        [text, ", ".join(f"`{stop.check}`" for stop in stops if stop.end == end)] for end, text in NEEDS_OPERATOR.items()))
+    others = table(["Stop", "Trigger", "How it ends", "Alert"], (
+        [stop.name, escape(stop.trigger), escape(stop.exit), alert_link(stop.alert)] for stop in stops
+        if stop.end not in NEEDS_OPERATOR))
+    return f"{ABOUT_STOPS}\n\n{reported}\n\n{ABOUT_OTHER_STOPS}\n\n{others}"
+
+
 def render() -> str:
     checks = table(["Check", "Class", "Passes when"], (
         [f"`{check.name}`", check.effect, escape(check.passes)] for check in read_checks()))
-    stops = table(["Stop", "Trigger", "Needs an operator", "Check"], (
-        [stop.name, escape(stop.trigger) + (f" {escape(stop.exit)} Alert: {alert_link(stop.alert)}." if stop.exit else ""),
-         NEEDS_OPERATOR[stop.end], f"`{stop.check}`"] for stop in read_stops()))
-    return f"{problems.render()}\n\n## Health checks\n\n{ABOUT_CHECKS}\n\n{checks}\n\n## Stops\n\n{ABOUT_STOPS}\n\n{stops}"
+    return f"{problems.render()}\n\n## Health checks\n\n{ABOUT_CHECKS}\n\n{checks}\n\n## Stops\n\n{render_stops(read_stops())}"
 
 
 if __name__ == "__main__":
