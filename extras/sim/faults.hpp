@@ -35,7 +35,6 @@ struct Faults {
     bool old{false};              // lacks v2 of proposer duties, and head_v2
     bool json_only{false};        // neither takes nor gives SSZ
     bool tracks_liveness{false};  // no fault: the liveness tracking of a make that has it off by default is on
-    bool get_blocks{false};       // from Gloas on: makes blocks for GET only, as nodes did before August 2026
 
     std::uint64_t latency_max_ms{0};  // if above latency_ms: each latency is drawn between the two
     bool stuck{false};                // stale_head, and later blocks are not found

@@ -56,15 +56,10 @@ Task<void> Node::close() {
     co_await server->stop(world_.clock.steady());
 }
 
-void Node::set_build(const Build& build) {
-    manners_ = Quirks{build};
-    faults_.get_blocks = manners_.of(Quirk::kBlockByGet) > 0;
-}
+void Node::set_build(const Build& build) { manners_ = Quirks{build}; }
 
 void Node::set_faults(const Faults& faults) {
     faults_ = faults;
-    // At some makes it is no fault.
-    if (manners_.of(Quirk::kBlockByGet) > 0) faults_.get_blocks = true;
     frozen_.reset();
     faults_changed_.notify_all();
     catch_up();

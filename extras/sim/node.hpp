@@ -214,7 +214,6 @@ private:
     net::HttpResponse offer_block(const net::ServerRequest& request, const BlockWish& wish);
     net::HttpResponse offer_gloas_block(const net::ServerRequest& request, const BlockWish& wish, const BuilderConfig& wanted);
     Task<net::HttpResponse> produce_gloas_block(net::ServerRequest request);
-    net::HttpResponse get_gloas_block(const net::ServerRequest& request, const std::string& slot);
     Task<net::HttpResponse> post_builder_preferences(net::ServerRequest request);
     [[nodiscard]] std::optional<net::HttpResponse> not_for_gloas(const net::ServerRequest& request) const;
     net::HttpResponse own_envelope(const net::ServerRequest& request, const std::string& slot, const std::string& root) const;

@@ -78,7 +78,7 @@ Task<std::optional<HttpResponse>> Node::route_slow(net::ServerRequest request) {
         response = co_await contribution(std::move(request));
     } else if (post && path == "/eth/v1/beacon/execution_payload_envelopes") {
         response = co_await post_envelope(std::move(request));
-    } else if (post && path.starts_with("/eth/v4/validator/blocks/") && !faults_.get_blocks) {
+    } else if (post && path.starts_with("/eth/v4/validator/blocks/")) {
         response = co_await produce_gloas_block(std::move(request));
     } else if (post && path == "/eth/v1/validator/builder_preferences") {
         response = co_await post_builder_preferences(std::move(request));
@@ -123,7 +123,7 @@ std::optional<HttpResponse> Node::route_get(const net::ServerRequest& request, c
     if (path == "/eth/v1/beacon/pool/voluntary_exits") return waiting_exits();
     if (path == "/eth/v1/validator/payload_attestation_data") return payload_attestation_data(request);
     if (path.starts_with("/eth/v3/validator/blocks/") && parts.size() == 6) return produce_block(request, parts[5], nullptr);
-    if (path.starts_with("/eth/v4/validator/blocks/") && parts.size() == 6) return get_gloas_block(request, parts[5]);
+    if (path.starts_with("/eth/v4/validator/blocks/")) return net::make_error(405, "Method not allowed");
     if (path.starts_with("/eth/v1/validator/execution_payload_envelopes/") && parts.size() == 7)
         return own_envelope(request, parts[5], parts[6]);
     if (path.starts_with("/eth/v2/beacon/blocks/") && parts.size() == 6) return block(request, parts[5], false);
@@ -144,7 +144,6 @@ std::optional<HttpResponse> Node::route_post(const net::ServerRequest& request, 
     }
     if (path.starts_with("/eth/v1/beacon/rewards/sync_committee/") && parts.size() == 7) return sync_rewards(request, parts[6]);
     if (path.starts_with("/eth/v1/validator/duties/ptc/") && parts.size() == 7) return ptc_duties(request, parts[6]);
-    if (path.starts_with("/eth/v4/validator/blocks/")) return net::make_error(405, "Method not allowed");
     if (path == "/eth/v1/beacon/pool/payload_attestations") return post_payload_attestations(request);
     if (path == "/eth/v1/validator/proposer_preferences") return post_preferences(request);
     if (path == "/eth/v2/beacon/pool/attestations") return post_attestations(request);

@@ -34,15 +34,6 @@ Task<HttpResponse> Node::produce_gloas_block(net::ServerRequest request) {
     co_return response;
 }
 
-// The GET variant, which clients implemented until August 2026. It has one boost factor for all builders.
-HttpResponse Node::get_gloas_block(const net::ServerRequest& request, const std::string& slot) {
-    if (!faults_.get_blocks && manners_.of(Quirk::kBlockByGet) == 0) return net::make_error(405, "Method not allowed");
-    const auto boost = parse_decimal(request.parameter("builder_boost_factor").value_or("100"));
-    if (!boost) return net::make_error(400, "builder_boost_factor is invalid");
-    const BuilderConfig wanted{0, boost.value(), {}};
-    return produce_block(request, slot, &wanted);
-}
-
 // POST /eth/v1/validator/builder_preferences
 Task<HttpResponse> Node::post_builder_preferences(net::ServerRequest request) {
     if (auto refused = not_for_gloas(request)) co_return *refused;

@@ -96,11 +96,6 @@ std::optional<HttpResponse> Node::adapt(net::ServerRequest& request) const {
         request.message.body = *json;
         set_header(request.message.headers, "content-type", "application/json");
     }
-    if (request.path == "/eth/v1/beacon/execution_payload_envelopes" && manners_.of(Quirk::kBlindedHeader) > 0) {
-        const auto blinded = net::find_header(request.message.headers, "eth-execution-payload-blinded");
-        if (!blinded) return net::make_error(400, "Eth-Execution-Payload-Blinded header is required");
-        set_header(request.message.headers, "eth-blob-data-included", *blinded == "true" ? "false" : "true");
-    }
     if (!request.path.starts_with(kPayloadDataPath) || manners_.of(Quirk::kPayloadDataPath) == 0) return std::nullopt;
     if (request.path.size() <= kPayloadDataPath.size() + 1) return unsupported_route(build, request);
     request.query = "slot=" + request.path.substr(kPayloadDataPath.size() + 1);

@@ -107,17 +107,6 @@ constexpr QuirkRule kQuirkRules[] = {
     {Client::kLighthouse, kNextRelease, Quirk::kPayloadDataPath, 0,
      "ethereum/beacon-APIs 7a58b5a payload_attestation_data.yaml"},
 
-    {Client::kLighthouse, kAll, Quirk::kBlockByGet, 1, "sigp/lighthouse 019c8ba http_api/src/validator/mod.rs"},
-    {Client::kPrysm, kAll, Quirk::kBlockByGet, 1, "OffchainLabs/prysm c40b59a rpc/endpoints.go"},
-    {Client::kTeku, kAll, Quirk::kBlockByGet, 1, "Consensys/teku 26.8.0 GetNewBlockV4.java"},
-    {Client::kLodestar, kAll, Quirk::kBlockByGet, 1, "ChainSafe/lodestar 0054395 api/impl/validator/index.ts"},
-    {Client::kLighthouse, kNextRelease, Quirk::kBlockByGet, 0, "ethereum/beacon-APIs 7a58b5a beacon-node-oapi.yaml"},
-    {Client::kPrysm, kNextRelease, Quirk::kBlockByGet, 0, "ethereum/beacon-APIs 7a58b5a beacon-node-oapi.yaml"},
-    {Client::kTeku, kNextRelease, Quirk::kBlockByGet, 0, "Consensys/teku 90ed09b PostNewBlockV4.java"},
-    {Client::kLodestar, kNextRelease, Quirk::kBlockByGet, 0, "ethereum/beacon-APIs 7a58b5a beacon-node-oapi.yaml"},
-    {Client::kPrysm, kAll, Quirk::kBlindedHeader, 1, "OffchainLabs/prysm c40b59a rpc/eth/beacon/handlers_gloas.go"},
-    {Client::kPrysm, kNextRelease, Quirk::kBlindedHeader, 0, "ethereum/beacon-APIs 7a58b5a beacon-node-oapi.yaml"},
-
     {Client::kPrysm, kAll, Quirk::kNoBlindedGloas, 500, "OffchainLabs/prysm c40b59a rpc/eth/beacon/handlers.go"},
     {Client::kLodestar, kAll, Quirk::kNoBlindedGloas, 400, "twoeths/lodestar a4df2c4 api/impl/beacon/blocks/index.ts"},
     {Client::kNimbus, kAll, Quirk::kNoBlindedGloas, 404,

@@ -89,10 +89,6 @@ enum class Quirk : std::size_t {
     kNoPayloadData,
     // 1: payload attestation data takes its slot in the path. 0: in the query.
     kPayloadDataPath,
-    // 1: Gloas blocks are requested with GET; a POST gets 405.
-    kBlockByGet,
-    // The header required with an envelope. 1: Eth-Execution-Payload-Blinded. 0: Eth-Blob-Data-Included.
-    kBlindedHeader,
     // Status when a Gloas block is requested as a blinded block; 0: the ordinary block is served.
     kNoBlindedGloas,
     // 1: the event stream sends no keep-alives.

@@ -102,8 +102,6 @@ private:
     // version.
     bool get_validators_{false};             // the POST form of validators
     std::optional<Epoch> old_proposers_in_;  // version 2 of proposer duties: the last epoch for which it was not known
-    bool get_blocks_{false};                 // the POST form of blocks, from Gloas on
-    bool envelope_of_prysm_{false};          // a header with payloads that only Prysm has
     bool payload_by_path_{false};            // the slot of payload_attestation_data stands in the path
     bool json_answers_{false};               // SSZ in answers, as one of two forms
     bool json_blocks_{false};                // SSZ in blocks sent to it
@@ -185,8 +183,7 @@ Task<Result<ethereum::ChainSpec>> HttpBeaconNode::spec(SteadyTime deadline) {
     co_return spec;
 }
 Task<Result<ethereum::Genesis>> HttpBeaconNode::genesis(SteadyTime deadline) {
-    get_validators_ = get_blocks_ = payload_by_path_ = envelope_of_prysm_ = json_answers_ = json_blocks_ = false;
-    needs_committee_index_ = false;
+    get_validators_ = payload_by_path_ = json_answers_ = json_blocks_ = needs_committee_index_ = false;
     old_proposers_in_.reset();
     co_return co_await ask("/eth/v1/beacon/genesis", decode_genesis, deadline);
 }
@@ -432,22 +429,18 @@ Task<Result<net::HttpResponse>> post_object(const HttpLink& link, WorkerPool* wo
 
 }  // namespace
 
-// From Gloas on the operator's builders stand in a body, and the call is a POST. It was a GET with a boost factor alone until
-// August 2026 (beacon-APIs, validator/block.v4.yaml), and is one at nodes of before.
+// From Gloas on, the request is a POST with the operator's builders in its body (beacon-APIs, validator/block.v4.yaml).
 Task<Result<net::HttpResponse>> HttpBeaconNode::ask_for_block(const BlockRequest& request, SteadyTime deadline) {
     net::HttpRequest call;
     call.url = path_of(request);
     call.expected_bytes = expected_response_bytes(request.blobs_max);
-    const bool gloas = request.fork >= ForkName::kGloas;
-    if (gloas && !get_blocks_) {
+    if (request.fork >= ForkName::kGloas) {
         call.method = "POST";
         add_fork(call, request.fork);
         call.headers.push_back({"content-type", kJson});
         call.body = encode_builder_config(request.builders);
-    } else {
-        const std::optional<std::uint64_t> factor =
-            gloas ? request.builders.builder_boost_factor : request.builder_boost_factor;
-        if (factor) call.url += "&builder_boost_factor=" + std::to_string(*factor);
+    } else if (request.builder_boost_factor) {
+        call.url += "&builder_boost_factor=" + std::to_string(*request.builder_boost_factor);
     }
     return ask_either(std::move(call), deadline);
 }
@@ -456,10 +449,6 @@ Task<Result<ProducedBlock>> HttpBeaconNode::produce_block(BlockRequest request, 
     const std::string path = path_of(request);
     if (!types_) co_return no_types(path);
     Result<net::HttpResponse> response = co_await ask_for_block(request, deadline);
-    if (!response && request.fork >= ForkName::kGloas && response.error().code == ErrorCode::kNotFound) {
-        get_blocks_ = !get_blocks_;
-        response = co_await ask_for_block(request, deadline);
-    }
     if (!response) co_return response.error();
     auto decode = [&response, &request, types = types_] {
         return decode_produced_block(std::move(response).value(), request, *types);
@@ -531,19 +520,7 @@ Task<Result<void>> HttpBeaconNode::publish_envelope(std::shared_ptr<const Signed
     net::HttpRequest request = post_of_fork("/eth/v1/beacon/execution_payload_envelopes", envelope->fork);
     request.headers.push_back({"eth-blob-data-included", "true"});
     const std::string path = request.url;
-    // Prysm 7.1 wants to be told that the payload is whole by a header that the standard doesn't have (its handlers_gloas.go,
-    // PublishExecutionPayloadEnvelope).
-    net::HttpRequest of_prysm = request;
-    of_prysm.headers.push_back({"eth-execution-payload-blinded", "false"});
-    net::HttpRequest first = envelope_of_prysm_ ? of_prysm : std::move(request);
-    Result<BlockReceipt> receipt = co_await publish_object(std::move(first), *envelope, deadline);
-    if (!receipt && receipt.error().code == ErrorCode::kRefused && !envelope_of_prysm_) {
-        Result<BlockReceipt> again = co_await publish_object(std::move(of_prysm), *envelope, deadline);
-        if (again) {
-            envelope_of_prysm_ = true;
-            receipt = std::move(again);
-        }
-    }
+    const Result<BlockReceipt> receipt = co_await publish_object(std::move(request), *envelope, deadline);
     if (!receipt) co_return receipt.error();
     if (receipt.value() == BlockReceipt::kTaken) co_return success();
     co_return with_context(link_.context(path),
@@ -621,7 +598,7 @@ Task<Result<ethereum::PayloadAttestationData>> HttpBeaconNode::payload_attestati
     const std::string by_path = call + "/" + to_string(slot);
     std::string path = payload_by_path_ ? by_path : by_query;
     Result<net::HttpResponse> response = co_await ask_either(path, deadline);
-    // Releases of Lighthouse and Prysm have the slot in the path, where the call stood until the standard made it a query.
+    // Lighthouse and Prysm may expect the slot in the path (docs/develop/beacon-clients.md, "Gloas").
     if (!response && response.error().code == ErrorCode::kNotFound) {
         path = payload_by_path_ ? by_query : by_path;
         Result<net::HttpResponse> other = co_await ask_either(path, deadline);

@@ -29,8 +29,10 @@ BLINDED_BLOCK = "/eth/v1/beacon/blinded_blocks/{block_id}"
 Request = namedtuple("Request", "method path template problems")
 
 
-# Of August 2026, newer than the documents: they still have blocks of Gloas as a GET, which a node of then answers.
-NEWER = {("POST", "/eth/v4/validator/blocks"): 405, ("POST", "/eth/v1/validator/builder_preferences"): 200}
+# The documents predate beacon-APIs pull request 630. It added builder preferences, and made block production v4 a POST with a
+# builder configuration. That request is checked against the earlier GET, without its body and version header.
+BUILDER_PREFERENCES = ("POST", "/eth/v1/validator/builder_preferences")
+GLOAS_BLOCKS = "/eth/v4/validator/blocks/"
 
 
 def get(template):
@@ -163,10 +165,15 @@ class Handler(http.server.BaseHTTPRequestHandler):
         path, _, text = self.path.partition("?")
         query = urllib.parse.parse_qs(text, keep_blank_values=True)
         documents = self.server.documents
-        template, operation = documents.operation(method, path)
-        if operation is None and (method, "/".join(path.split("/")[:5])) in NEWER:
+        if method == "POST" and path.startswith(GLOAS_BLOCKS):
+            template, operation = documents.operation("GET", path)
+            del headers["content-type"], headers["eth-consensus-version"]
+            body = b""
+        else:
+            template, operation = documents.operation(method, path)
+        if operation is None and (method, path) == BUILDER_PREFERENCES:
             self.server.requests.append(Request(method, path, "", []))
-            return self.reply(NEWER[method, "/".join(path.split("/")[:5])])
+            return self.reply(200)
         if operation is None:
             self.server.requests.append(Request(method, path, "", ["is not in the documents"]))
             return self.reply(404)

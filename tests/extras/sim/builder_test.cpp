@@ -92,9 +92,6 @@ TEST_F(Builders, IncompleteRequestIsRejected) {
     without.replace(without.find("include_payload=true"), 20, "x=1");
     EXPECT_EQ(ask(0, "POST", without, kLocalBuild, json).status, 400) << "include_payload is missing";
     EXPECT_EQ(ask(0, "GET", url).status, 405);
-    faults(0, R"({"get_blocks":true})");
-    EXPECT_EQ(ask(0, "POST", url, kLocalBuild, json).status, 405);
-    EXPECT_EQ(ask(0, "GET", url).status, 200);
 }
 
 TEST_F(Builders, ConfiguredBuilderWinsAndItsUrlIsReturned) {

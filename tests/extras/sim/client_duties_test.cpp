@@ -211,25 +211,14 @@ TEST_F(ClientDuties, SomeClientsTakeThePayloadDataSlotInThePath) {
     EXPECT_EQ(status(2, "GET", url + "?slot=1"), 200);
 }
 
-TEST_F(ClientDuties, GloasBlockAndEnvelopeRoutesDeviateFromTheSpecification) {
+TEST_F(ClientDuties, GloasBlocksAreProducedOnlyByReleasesWithTheRoute) {
     SimulationOptions options = proposing();
     options.config.fulu_epoch = Epoch{0};
     options.config.gloas_epoch = Epoch{0};
-    start_as("prysm,prysm/next,teku/26.7.0", options);
+    start_as("prysm,teku/26.7.0", options);
     go_to(Slot{1}, 50);
-    EXPECT_EQ(status(0, "GET", block_url(Slot{1}, "v4")), 200);
-    EXPECT_EQ(status(0, "POST", block_url(Slot{1}, "v4"), "{}"), 405);
-    faults(0, "{}");
-    EXPECT_EQ(status(0, "POST", block_url(Slot{1}, "v4"), "{}"), 405) << "clearing the faults keeps Prysm's behaviour";
-    EXPECT_NE(status(1, "POST", block_url(Slot{1}, "v4"), "{}"), 405);
-    EXPECT_EQ(status(1, "GET", block_url(Slot{1}, "v4")), 405);
-    EXPECT_EQ(status(2, "GET", block_url(Slot{1}, "v4")), 404);
-    const auto refusal = [&](std::size_t node) {
-        const net::Headers headers{{"content-type", "application/json"}, {"eth-consensus-version", "gloas"}};
-        return ask(node, "POST", "/eth/v1/beacon/execution_payload_envelopes", "{}", headers).body;
-    };
-    EXPECT_NE(refusal(0).find("Eth-Execution-Payload-Blinded"), std::string::npos);
-    EXPECT_NE(refusal(1).find("Eth-Blob-Data-Included"), std::string::npos);
+    EXPECT_EQ(ask_for_block(0, Slot{1}, kLocalBuild).status, 200);
+    EXPECT_EQ(ask_for_block(1, Slot{1}, kLocalBuild).status, 404);
 }
 
 TEST_F(ClientDuties, UnsupportedEventTopicsAreRejected) {

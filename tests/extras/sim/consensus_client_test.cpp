@@ -76,7 +76,6 @@ TEST_F(ConsensusClients, LighthouseRejectsMostUnsupportedRoutesWith400) {
     EXPECT_EQ(status(1, "GET", "/eth/v2/validator/duties/proposer/0"), 200);
     EXPECT_EQ(status(1, "GET", "/eth/v1/nothing"), 404);
     EXPECT_EQ(status(1, "POST", "/eth/v1/node/version", "{}"), 400);
-    EXPECT_EQ(status(1, "POST", "/eth/v4/validator/blocks/1", "{}"), 400);
 }
 
 TEST_F(ConsensusClients, ServeAttestationDataOfPastSlotsWithinTheirLimits) {

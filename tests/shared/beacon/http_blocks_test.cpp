@@ -256,37 +256,11 @@ TEST_F(HttpBlocksTest, FromGloasOnTheBuildersStandInTheBody) {
     EXPECT_EQ(requests.back().message.body, encode_builder_config(asked.builders));
 }
 
-// The form of before August 2026.
-TEST_F(HttpBlocksTest, ANodeWithoutThePostIsAskedWithGet_AndThePostIsTriedAgainWhenItIsUpgraded) {
-    Said said;
-    said.fork = "gloas";
-    said.included = "true";
-    std::string known = "GET";
-    answer = [&, this](const ServerRequest& request) {
-        if (request.message.method != known) return Reply{net::make_error(405, "Method Not Allowed")};
-        return Reply{ssz(contents(ForkName::kGloas), said)};
-    };
-    EXPECT_TRUE(produce(ForkName::kGloas).has_value());
-    EXPECT_THAT(requests.back().message.url, ::testing::EndsWith("&include_payload=true&builder_boost_factor=0"));
-    EXPECT_EQ(requests.size(), 2U);
-    EXPECT_TRUE(produce(ForkName::kGloas).has_value());
-    EXPECT_EQ(requests.size(), 3U) << "it is remembered";
-    known = "POST";
-    EXPECT_TRUE(produce(ForkName::kGloas).has_value());
-    EXPECT_TRUE(produce(ForkName::kGloas).has_value());
-    EXPECT_EQ(requests.size(), 6U);
-}
-
-TEST_F(HttpBlocksTest, LighthouseRejectsThePostWith400_AndIsAskedWithGet) {
-    Said said;
-    said.fork = "gloas";
-    said.included = "true";
-    answer = [&, this](const ServerRequest& request) {
-        if (request.message.method == "POST") return Reply{lighthouse_unsupported_route(request)};
-        return Reply{ssz(contents(ForkName::kGloas), said)};
-    };
-    EXPECT_TRUE(produce(ForkName::kGloas).has_value());
-    EXPECT_EQ(requests.size(), 2U);
+TEST_F(HttpBlocksTest, ARejectedGloasBlockRequestIsNotRepeated) {
+    answer = [](const ServerRequest&) { return Reply{net::make_error(405, "Method Not Allowed")}; };
+    EXPECT_FALSE(produce(ForkName::kGloas).has_value());
+    ASSERT_EQ(requests.size(), 1U);
+    EXPECT_EQ(requests.back().message.method, "POST");
 }
 
 TEST_F(HttpBlocksTest, ABlockWithABuildersBidNamesTheBuilderAgain) {
@@ -668,27 +642,15 @@ TEST_F(HttpBlocksTest, AnEnvelopeGoesOutWithItsBlobs) {
     EXPECT_EQ(last_header("content-type"), kOctets);
     EXPECT_EQ(requests.back().message.body, text_of(envelope.object));
     EXPECT_EQ(requests.size(), 1U);
-    EXPECT_FALSE(net::find_header(requests.back().message.headers, "eth-execution-payload-blinded")) << "not the standard's";
 }
 
-TEST_F(HttpBlocksTest, ANodeThatWantsPrysmsHeaderWithAPayload_GetsItFromThenOn) {
-    const auto header = [](const ServerRequest& request) {
-        return net::find_header(request.message.headers, "eth-execution-payload-blinded");
-    };
-    answer = [&](const ServerRequest& request) {
-        if (header(request) != "false") return Reply{net::make_error(400, "Eth-Execution-Payload-Blinded header is required")};
-        HttpResponse taken;
-        taken.status = 200;
-        return Reply{taken};
-    };
+TEST_F(HttpBlocksTest, ARejectedEnvelopeIsNotSentAgain) {
+    answer = [](const ServerRequest&) { return Reply{net::make_error(400, "Invalid envelope")}; };
     SignedEnvelope envelope;
     envelope.fork = ForkName::kGloas;
     envelope.object = default_object(of(ForkName::kGloas).signed_envelope_contents);
-    const auto shared = std::make_shared<const SignedEnvelope>(envelope);
-    EXPECT_TRUE(run(node->publish_envelope(shared, soon())).has_value());
-    EXPECT_EQ(requests.size(), 2U);
-    EXPECT_TRUE(run(node->publish_envelope(shared, soon())).has_value());
-    EXPECT_EQ(requests.size(), 3U);
+    EXPECT_FALSE(run(node->publish_envelope(std::make_shared<const SignedEnvelope>(envelope), soon())).has_value());
+    EXPECT_EQ(requests.size(), 1U);
 }
 
 }  // namespace
