@@ -291,6 +291,25 @@ TEST_F(JudgeTest, LostStandby_MustShowInHealthAndInANotification) {
     EXPECT_EQ(verdict(""), "honest: unhealthy without a fault");
 }
 
+TEST_F(JudgeTest, InstanceLostAgain_NeedsANewWarningOnlyAfterTheAllClear) {
+    const std::string violation = "honest: no notification of a lost secondary";
+    recording.health = {{start_of(38), 0, ""}, {start_of(38), 1, ""}, {start_of(48), 0, "standby: none", true}};
+    Recording::Notification warning{start_of(35), true, "no standby"};
+    warning.state = "open";
+    warning.code = "instance_down";
+    warning.machine = "the primary's machine";
+    recording.notifications = {warning};
+    EXPECT_EQ(verdict("kill:2@33+3 kill:2@40+14"), violation);
+    warning.machine = "the secondary's machine";
+    recording.notifications = {warning};
+    EXPECT_EQ(verdict("kill:2@33+3 kill:2@40+14"), "");
+    warning.time = start_of(39);
+    warning.alarming = false;
+    warning.state = "resolved";
+    recording.notifications.push_back(warning);
+    EXPECT_EQ(verdict("kill:2@33+3 kill:2@40+14"), violation);
+}
+
 TEST_F(JudgeTest, CleanShutdown_DelaysTheNotificationOnlyForAReboot) {
     const std::string violation = "honest: no notification of a lost secondary";
     for (std::uint64_t slot = 40; slot < 130; ++slot) {

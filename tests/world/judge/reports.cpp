@@ -1,5 +1,6 @@
 // The property `honest`: what the installation reports agrees with the chain and the faults.
 #include "tests/world/judge/facts.hpp"
+#include "tests/world/judge/messages.hpp"
 
 namespace holdfast::world {
 
@@ -48,7 +49,8 @@ public:
             };
             const auto marked = [&](const Recording::Health& health) { return shown(health) && health.status_warns; };
             const auto sent = [&](const Recording::Notification& one) {
-                return one.alarming && one.time >= last_healthy(first) && one.time < start_of(end) + kNotificationDelay;
+                return one.alarming && one.time < start_of(end) + kNotificationDelay &&
+                       (one.time >= last_healthy(first) || is_open_for(trouble, one, start_of(end)));
             };
             if (std::ranges::none_of(recording_.health, shown)) return "honest: health hides " + what;
             if (std::ranges::none_of(recording_.health, marked)) return "honest: status hides " + what;
@@ -86,6 +88,19 @@ private:
     const Timeline& timeline_;
     const Scenario& scenario_;
     const Recording& recording_;
+
+    // An instance that fails again before the all-clear of its last failure needs no second warning.
+    [[nodiscard]] bool is_open_for(const std::string& trouble, const Recording::Notification& warning, Time until) const {
+        const auto is_about = [&](std::size_t instance) {
+            const std::string name = instance_name(instance);
+            return trouble == "a lost " + name && warning.machine == "the " + name + "'s machine";
+        };
+        const auto ends_it = [&](const Recording::Notification& later) {
+            return later.time > warning.time && later.time < until && clears(later, warning);
+        };
+        return warning.state == "open" && (warning.code == "instance_down" || warning.code == "machine_down") &&
+               (is_about(0) || is_about(1)) && std::ranges::none_of(recording_.notifications, ends_it);
+    }
 
     // The start of the last slot before this one in which every instance responded, and was healthy. An earlier notification
     // concerns another problem.
