@@ -306,9 +306,11 @@ bool standby_would_miss_duties(const StatusDocument& status) {
            });
 }
 
-void describe_signing(HealthDocument& health, std::size_t signers, std::size_t held_back) {
+void describe_signing(HealthDocument& health, std::size_t signers, std::size_t held_back, bool postpones) {
     if (!health.on_duty) return;
     SigningLine line = own_signing_line(health, signers, held_back);
+    if (postpones && line.state == SigningState::kWorking)
+        line = {SigningState::kUnconfirmed, "NOT CONFIRMED: a possible chain split delays attestations at " + health.instance};
     health.signing = line.state == SigningState::kWorking;
     health.signing_state = line.state;
     health.signing_text = std::move(line.text);

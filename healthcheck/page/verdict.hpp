@@ -7,7 +7,8 @@ namespace holdfast::healthcheck {
 
 // Fills in `signing`, `signing_state`, `signing_text` and `duties_text` of an instance on duty. Of its active validators,
 // `signers` may sign and `held_back` may not.
-void describe_signing(HealthDocument& health, std::size_t signers, std::size_t held_back);
+// `postpones`: a test for a chain split, or a hold, has withheld the latest attestation.
+void describe_signing(HealthDocument& health, std::size_t signers, std::size_t held_back, bool postpones = false);
 // Says why none of the validators is active, and when that changes. Call it after describe_signing().
 void describe_inactive(HealthDocument& health, const StakeSummary& stake, WallTime now);
 // The answer to "are the validators working?", as a heading.

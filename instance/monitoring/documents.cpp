@@ -216,7 +216,9 @@ HealthDocument make_health(const Parts& parts) {
                 static_cast<std::int64_t>(parts.engine->slots_per_epoch()) * parts.nodes->spec().slot_duration();
             healthcheck::classify_checks(document, parts.nodes->states(), parts.clock.now(), epoch);
         }
-        healthcheck::describe_signing(document, validators.active().size(), validators.held_back());
+        const validator::SplitWatch* split = parts.engine->split();
+        healthcheck::describe_signing(document, validators.active().size(), validators.held_back(),
+                                      split != nullptr && split->postpones());
         if (document.on_duty && validators.active().empty() && validators.held_back() == 0) {
             if (const auto stake = make_stake(parts)) healthcheck::describe_inactive(document, *stake, parts.clock.now());
         }

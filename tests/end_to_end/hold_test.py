@@ -117,6 +117,19 @@ class SplitTest(RigTest):
 
 
 class InvalidMajority(SplitTest):
+    def test_the_status_is_not_green_while_a_young_hold_postpones_attestations(self) -> None:
+        self.until(26)
+        self.split(0)
+        self.until(31)
+        self.assertEqual((hold_of(self.primary), self.primary.status()["verdict"]["signing"]), ("young", True))
+        self.assertEqual(set(self.sources(32, 33)), {None})
+        self.assertEqual((hold_of(self.primary), self.notified()), ("young", []))
+        for instance in self.pair.both:
+            self.assertEqual(instance.status()["verdict"]["signing_text"], "NOT CONFIRMED: a possible chain split delays attestations at primary")
+        self.branch(1, participation=100)
+        self.until(38)
+        self.assertTrue(self.primary.status()["verdict"]["signing"])
+
     def test_the_operator_is_told_and_stops_the_wrong_node(self) -> None:
         self.until(12)
         self.split(0)

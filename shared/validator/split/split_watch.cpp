@@ -300,6 +300,12 @@ Task<bool> SplitWatch::is_abandoned(ethereum::AttestationData data, SteadyTime d
 }
 
 Task<std::optional<duties::HeldSource>> SplitWatch::review(ethereum::AttestationData data, SteadyTime deadline) {
+    std::optional<duties::HeldSource> held = co_await decide(data, deadline);
+    withheld_in_ = held && !held->lacks_quorum ? std::optional{now()} : std::nullopt;
+    co_return held;
+}
+
+Task<std::optional<duties::HeldSource>> SplitWatch::decide(ethereum::AttestationData data, SteadyTime deadline) {
     if (!options_.may_hold) co_return std::nullopt;
     // A delayed attestation still earns most of its reward.
     const bool is_recent = now() < data.slot + Hold::kCriticalSlots;

@@ -39,6 +39,8 @@ public:
     [[nodiscard]] protection::SplitNote note() const;
     // Nothing unless there is a hold or a suspension.
     [[nodiscard]] std::optional<HealthCheck> check() const;
+    // Whether review() has withheld an attestation in this or the previous slot, and passed none since.
+    [[nodiscard]] bool postpones() const { return withheld_in_ && now() <= *withheld_in_ + 1; }
     // Describes the other instance's hold, if that is critical; otherwise empty.
     [[nodiscard]] std::string other_hold() const;
     // Whether accept_branch() is in effect here, or at the other instance by its current heartbeat.
@@ -77,6 +79,7 @@ private:
     Slot tested_in_{};
     bool first_use_tested_{false};  // with `tested_`
     bool in_doubt_{false};          // the latest comparison with the other instance has not passed
+    std::optional<Slot> withheld_in_;
     WorkSignal test_wanted_;
     Notifier test_done_;
 
@@ -103,6 +106,7 @@ private:
     Task<Result<void>> check_common_block(Slot our_head);
     Task<bool> leaves_branch_untested(StakeResult result, std::vector<protection::ChainHead> spare_heads);
     Task<void> decide_first_use(ethereum::AttestationData data, protection::ChainHead tested, StakeResult result);
+    Task<std::optional<duties::HeldSource>> decide(ethereum::AttestationData data, SteadyTime deadline);
     Task<void> wait_for_test(ethereum::AttestationData data, SteadyTime deadline);
     Task<bool> is_abandoned(ethereum::AttestationData data, SteadyTime deadline);
 };
