@@ -121,7 +121,7 @@ void SetupFlags::declare(OptionSet& set) {
                 .help = "confirm that keys missing from the slashing-protection file have never signed",
                 .in_file = false},
                new_validators);
-    set.toggle({.name = "builder", .help = "use MEV-Boost: register with the beacon nodes' builders, and accept their blocks"},
+    set.toggle({.name = "builder", .help = "accept builders' blocks; until the Gloas fork, these come from MEV-Boost"},
                builder);
     alarm_urls.declare(set);
     set.toggle({.name = keymanager::kExternalMonitoringOption,

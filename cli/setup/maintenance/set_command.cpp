@@ -77,8 +77,8 @@ struct SetOptions {
         constexpr const char* kUnchanged = "unchanged";
         set.text({.name = "fee-recipient", .value = "ADDRESS", .help = "address that receives the block fees"}, fee_recipient);
         declare_allow_unsafe_address(set, allow_unsafe_address);
-        set.choice({.name = "builder", .help = "on or off: whether to use MEV-Boost", .standard = kUnchanged}, builder,
-                   {{"on", true}, {"off", false}, {"true", true}, {"false", false}});
+        set.choice({.name = "builder", .help = "on or off: whether to accept builders' blocks", .standard = kUnchanged},
+                   builder, {{"on", true}, {"off", false}, {"true", true}, {"false", false}});
         set.number({.name = "builder-boost-factor",
                     .value = "PERCENT",
                     .help = "weight of a builder's bid when it is compared with a locally built block",
