@@ -12,3 +12,5 @@ holdfast_python_test(upgrade_notifications MODULE notifications_8e54cabd_test LA
 holdfast_python_test(upgrade_alarms MODULE alarms_8e54cabd_test LABELS process upgrade)
 holdfast_python_test(upgrade_hold MODULE hold_8e54cabd_test LABELS process upgrade)
 holdfast_python_test(upgrade_instance_halts MODULE instance_halts_8e54cabd_test LABELS process upgrade)
+holdfast_python_test(upgrade_approval MODULE approval_8e54cabd_test LABELS process upgrade)
+holdfast_python_test(upgrade_certificates MODULE certificates_8e54cabd_test LABELS process upgrade PATH ${CMAKE_SOURCE_DIR}/tests/cli/setup)
