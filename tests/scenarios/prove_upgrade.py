@@ -8,6 +8,9 @@ failover and a failback.
 
 The chain must receive every duty, nothing from the halted key and nothing slashable. Every block must have its key's settings.
 Finally the primary is killed: nothing may attest until `holdfast resume`, and the halted key must attest after a lift.
+
+From 0.4.0 on, the earlier release also gets a notification target and ping URLs, and warns of the halt. Each upgraded instance must
+notify and ping while it is on duty. The warning must get its all-clear after the lift, and not before.
 """
 import argparse
 import contextlib
@@ -21,6 +24,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from cli.setup.alarm_services import AlarmService
 from harness import http_json
 from harness.cluster import Chain
 from harness.processes import (
@@ -130,6 +134,22 @@ class Judge:
                 "included": sum(entry.included for entry in entries), "blocks": len(self.expected_recipients)}
 
 
+class Alarms:
+    """One notification target for the pair, and a ping monitor for each instance."""
+
+    def __init__(self) -> None:
+        self.target = AlarmService()
+        self.monitors = {name: AlarmService() for name in INSTANCES}
+
+    def about_halt(self, all_clear: bool) -> list[str]:
+        """The texts of the warnings or all-clears. The notifications of 0.4.0 have no `code`."""
+        return [one["text"] for one in self.target.received if (one["severity"] == "info") == all_clear and one["event"] == "check"
+                and "halt" in one.get("code", one["text"])]
+
+    def takeovers(self, name: str) -> int:
+        return self.target.senders("takeover").count(name)
+
+
 class Upgrade:
     def __init__(self, run: Run, machines: dict[str, Machine], options: argparse.Namespace) -> None:
         self._run, self._machines, self._options = run, machines, options
@@ -143,6 +163,8 @@ class Upgrade:
         with older():
             self._cli = dict.fromkeys(HOSTS, program("holdfast"))  # each machine uses the release that it has
             self._has_set = run_program([program("holdfast"), "set", "--help"]).returncode == 0
+            # Earlier releases do not store their open warnings.
+            self._alarms = Alarms() if tuple(map(int, version().split(".")[:2])) >= (0, 4) else None
 
     def go(self) -> dict[str, Any]:
         started = time.time()
@@ -164,7 +186,7 @@ class Upgrade:
         slashable = self._chain.totals([]).slashable
         return {"proof": "upgrade", "holds": not problems and not slashable, "from": earlier, "to": version(),
                 "configured_with": "holdfast set" if self._has_set else "Keymanager API", "paused": not self._options.no_pause,
-                "handovers": self._handovers, **figures, "slashable": slashable, "problems": problems[:20],
+                "alarms": self._alarms is not None, "handovers": self._handovers, **figures, "slashable": slashable, "problems": problems[:20],
                 "took_seconds": round(time.time() - started)}
 
     def _install(self) -> None:
@@ -194,6 +216,8 @@ class Upgrade:
             self._configure_with_commands()
         else:
             self._configure_with_keymanager_api()
+        if self._alarms:
+            self._configure_alarms(self._alarms)
         self._protection("primary", "halt", self._keys[HALTED])
         if not self._options.no_pause:
             self._instance("secondary", "pause")  # 0.2.0 passes a pause on only from the secondary
@@ -206,6 +230,18 @@ class Upgrade:
 
         self._wait(all_have_attested, "an attestation of every key")
         self._say("all keys have attested")
+        if alarms := self._alarms:
+            self._wait(lambda: alarms.about_halt(all_clear=False), "the warning about the halt")
+            self._wait(lambda: alarms.monitors["primary"].pings, "the first ping")
+
+    def _configure_alarms(self, alarms: Alarms) -> None:
+        for name in reversed(INSTANCES):
+            self._machines[name].set_option(name, "notify", [alarms.target.secret_url])
+            self._machines[name].set_option(name, "ping-url", alarms.monitors[name].secret_url)
+            self._restart(name, name)
+            self._wait_standby(name)
+        self._instance("primary", "failback")
+        self._wait_standby("secondary")
 
     def _configure_with_commands(self) -> None:
         primary = self._machines["primary"]
@@ -272,8 +308,12 @@ class Upgrade:
             self._instance("secondary", "resume")
         self._wait_slots(2)
         self._wait(self._attesting, "an attestation of the secondary")
+        if self._alarms:
+            problems += [f"an all-clear during the halt: {text}" for text in self._alarms.about_halt(all_clear=True)]
         self._protection("secondary", "lift", self._keys[HALTED])
         self._wait(lambda: HALTED in self._attesting(), "an attestation of the lifted key")
+        if alarms := self._alarms:
+            self._wait(lambda: alarms.about_halt(all_clear=True), "the all-clear of the halt")
         return problems
 
     def _replace_programs(self, name: str, *parts: str) -> None:
@@ -296,11 +336,16 @@ class Upgrade:
         pathlib.Path(machine.path("run", "holdfast", part + ".pid")).write_text(f"{process.pid}\n")
 
     def _watch(self, name: str, judge: Judge) -> None:
-        """Puts the instance on duty for the length of an epoch, and until each group of keys has proposed."""
+        """Puts the instance on duty for the length of an epoch, until each group of keys has proposed, and until its alarms work."""
+        alarms = self._alarms
+        takeovers, pings = (alarms.takeovers(name), alarms.monitors[name].pings) if alarms else (0, 0)
         self._hand_over(name, name)
         first = self._chain.time.slot() + 1
         self._wait_slots(self._chain.time.slots_per_epoch)
         self._wait(lambda: judge.all_groups_proposed(first), "a block of each group of keys")
+        if alarms:
+            self._wait(lambda: alarms.takeovers(name) > takeovers, f"the {name}'s notification of its takeover")
+            self._wait(lambda: alarms.monitors[name].pings > pings, f"a ping of the {name}")
 
     def _hand_over_from_each(self) -> None:
         for at in INSTANCES:
