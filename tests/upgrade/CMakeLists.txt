@@ -13,4 +13,6 @@ holdfast_python_test(upgrade_alarms MODULE alarms_8e54cabd_test LABELS process u
 holdfast_python_test(upgrade_hold MODULE hold_8e54cabd_test LABELS process upgrade)
 holdfast_python_test(upgrade_instance_halts MODULE instance_halts_8e54cabd_test LABELS process upgrade)
 holdfast_python_test(upgrade_approval MODULE approval_8e54cabd_test LABELS process upgrade)
-holdfast_python_test(upgrade_certificates MODULE certificates_8e54cabd_test LABELS process upgrade PATH ${CMAKE_SOURCE_DIR}/tests/cli/setup)
+foreach(name certificates machine)
+    holdfast_python_test(upgrade_${name} MODULE ${name}_8e54cabd_test LABELS process upgrade PATH ${CMAKE_SOURCE_DIR}/tests/cli/setup)
+endforeach()

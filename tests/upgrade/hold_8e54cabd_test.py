@@ -1,9 +1,9 @@
-"""A hold that 8e54cabd stored goes on after an upgrade (write_hold_8e54cabd.py)."""
+"""A hold that 8e54cabd stored, or its acceptance of a branch, goes on after an upgrade (write_hold_8e54cabd.py)."""
 import shutil
 
 from harness.rig import RunTest, check_of
-from harness.split_pair import START, hold_of, set_branch
-from write_hold_8e54cabd import SAMPLE, hold_at_primary
+from harness.split_pair import EPOCH, START, hold_of, set_branch
+from write_hold_8e54cabd import ACCEPTED, SAMPLE, hold_at_primary
 
 
 class StoredHold(RunTest):
@@ -18,3 +18,11 @@ class StoredHold(RunTest):
         self.assertEqual(set(site.sources(32, 40)), {None})
         self.assertEqual(hold_of(primary), "critical")
         self.assertRegex(check_of(primary.health(), "chain_split")["detail"], f"lost 2. % .* slot {START + 12}, where secondary")
+
+    def test_an_accepted_branch_stays_accepted(self) -> None:
+        site = hold_at_primary(self.run_)
+        site.pair.secondary.kill()
+        site.until(30)
+        shutil.copyfile(ACCEPTED, self.run_.path("primary/chain-split.json"))
+        site.pair.primary.start()
+        self.assertEqual(set(site.sources(32, 40)), {EPOCH})
