@@ -152,6 +152,7 @@ struct StatusDocument {
     SteadyTime steady_now{};              // what MemberStatus::last_answer is relative to
     std::optional<StakeSummary> stake{};  // nothing until the validators are known
     std::string other_hold{};             // describes the other instance's hold in a chain split, once that is critical
+    bool young_hold{false};               // either instance has a hold that is not critical yet
     bool branch_accepted{false};          // by the operator, at either instance
     std::string other_last_fork{};        // the other instance's Configuration::last_fork
     bool knows_peer{false};               // see Coordinator::knows_peer()

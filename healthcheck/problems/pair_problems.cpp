@@ -120,10 +120,16 @@ private:
     }
 
     void add_holds() {
-        if (const std::string hold = other_hold_of(status_); !hold.empty()) add(Code::kChainSplit, hold, {}).failing = true;
+        const std::string other_hold = other_hold_of(status_);
+        const bool holds_here = find_failing(status_.health.checks, Check::kChainSplit) != nullptr;
+        if (!other_hold.empty()) add(Code::kChainSplit, other_hold, {}).failing = true;
         for (Problem& problem : problems_) {
             if (problem.code == Code::kChainSplit && status_.branch_accepted) problem.code = Code::kRejectedBranch;
             if (row_of(problem.code).check != Check::kChainSplit) continue;
+            if (holds_here == other_hold.empty()) {
+                const std::string role = holds_here ? status_.health.role : std::string{other_role_of(status_)};
+                problem.action = action_of(problem) + " The holding instance is the " + role + ".";
+            }
             if (fork_gap_ && fork_gap_->has_begun) problem.action = action_of(problem) + " " + describe_sides(*fork_gap_);
             if (status_.health.paused)
                 problem.action = action_of(problem) + " Failover is paused, so duty moves only after `holdfast resume`.";

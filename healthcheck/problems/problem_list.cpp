@@ -145,10 +145,18 @@ void protect_nodes_in_split(const StatusDocument& status, std::vector<Problem>& 
         const bool is_fault =
             row_of(problem.code).component == health::Component::kNode || problem.code == ProblemCode::kSpareNodeDown;
         const bool is_upgrade = problem.code == ProblemCode::kUpgradeDue || problem.code == ProblemCode::kNodeLacksFork;
-        if (undecided && (is_fault || is_upgrade)) {
+        const bool is_lockout = problem.code == ProblemCode::kLockedOut;
+        if (undecided && (is_fault || is_upgrade || is_lockout)) {
             problem.action = "Decide the chain split first.";
         } else if (status.branch_accepted && is_fault) {
-            problem.action = "If this node followed the invalid branch, repair or replace it before you use it again.";
+            problem.action =
+                "If this node followed the invalid branch, repair or replace it before you use it again. Do not resync a node "
+                "on the accepted branch, which may merely have few blocks.";
+        } else if (status.young_hold && (is_fault || is_lockout)) {
+            problem.action =
+                "The chain may have split, so do not restart or resync a node yet. Look again in two minutes. If no split is "
+                "reported then: " +
+                action_of(problem);
         }
     }
 }

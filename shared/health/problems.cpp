@@ -32,8 +32,9 @@ constexpr std::array kProblemRows{
                .alert = "HoldfastChainSplit",
                .sentence = "a chain split needs your decision",
                .action = "Do not resync or restart the node that looks stuck: it may be the correct one. Find out which "
-                         "branch is valid from the client teams; the majority can be wrong. Stop the beacon node that is "
-                         "wrong. If the holding instance's node is right, also run `holdfast accept-branch` on its machine.",
+                         "branch is valid from the client teams; the majority can be wrong. Stop and disable the beacon node "
+                         "that is wrong. If the holding instance's node is right, also run `holdfast accept-branch` on its "
+                         "machine. If it is wrong, accept nothing: this problem then remains until that node is repaired.",
                .ended = "the chain split hold has ended",
                .needs_detail = true},
     ProblemRow{.code = Code::kRejectedBranch,

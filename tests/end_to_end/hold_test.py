@@ -136,6 +136,8 @@ class InvalidMajority(SplitTest):
         self.until(21)
         self.assertEqual((hold_of(self.primary), self.notified()), ("young", []))
         self.assertNotIn("chain split", self.secondary.status()["verdict"]["action"] or "")
+        for instance in self.pair.both:
+            self.assertRegex(instance.status()["verdict"]["action"], "behind.*do not restart or resync a node yet")
         self.assert_attests(13, 31)
         self.assert_held(32, 44)
         self.assertEqual(self.notified(), ["critical"])
@@ -144,8 +146,9 @@ class InvalidMajority(SplitTest):
         self.assertIn('holdfast_check_good{check="chain_split"} 0', self.primary.metrics())
         self.assertRegex(self.primary.metrics(), r'duty_missed_total{duty="attestation",reason="chain_split"} [1-9]')
         self.assert_both_report(f"primary \\(Lighthouse at {self.chain.nodes[0]}\\) lost 2. % .* slot {START + 12}, "
-                                f"where secondary \\(Teku at {self.chain.nodes[1]}\\).*accept-branch")
-        self.assertIn("primary has one", self.holdfast("accept-branch", "--socket", self.secondary.socket, code=1))
+                                f"where secondary \\(Teku at {self.chain.nodes[1]}\\).*accept-branch.*The holding instance is the primary")
+        self.assertIn("primary has one. If this machine's beacon node is the correct one, accept nothing",
+                      self.holdfast("accept-branch", "--socket", self.secondary.socket, code=1))
 
         self.chain.faults(0, down=True)
         self.branch(0, block_percent=100)
@@ -227,7 +230,7 @@ class InvalidMajority(SplitTest):
         self.assertIn("primary (Lighthouse", check_of(self.secondary.health(), "chain_split")["detail"])
         for url, body, status in (self.secondary.url, {}, 404), (self.secondary.control_url, {"all": True}, 400):
             self.assertEqual(http_json.request("POST", url + "/v1/accept-branch", body)[0], status)
-        self.secondary.must("accept-branch")
+        self.assertIn("stop its beacon node at once", self.holdfast("accept-branch", "--socket", self.secondary.socket))
         self.restart(self.secondary)
         self.until(39)
         self.chain.faults(0)

@@ -350,15 +350,19 @@ Task<Result<std::string>> SplitWatch::accept_branch(std::string by) {
         co_return failure(
             ErrorCode::kRefused,
             quorum_.instance() + " has no hold" +
-                (other_holds ? "; " + other_side_.instance + " has one, so run this there if its branch is valid" : ""));
+                (other_holds ? "; " + other_side_.instance +
+                                   " has one. If this machine's beacon node is the correct one, accept nothing, and stop the "
+                                   "other machine's node. Only if that node is correct, run this there"
+                             : ""));
     }
     log_warn("Chain split: {} has accepted this instance's branch", by);
     quorum_.heartbeats().beat_now();
     store();
     const std::string problem = co_await file_.flush(clock_.steady() + kHoldFlushMax);
     co_return quorum_.instance() + " may attest on the branch of " + own_side().nodes +
-        "; it begins no hold until both instances share a newer block" +
-        (problem.empty() ? "" : "; not saved, so a restart may undo it: " + problem);
+        "; it begins no hold until both instances share a newer block. If this branch may be invalid, stop its beacon node at "
+        "once" +
+        (problem.empty() ? "" : ". The acceptance was not saved, so a restart may undo it: " + problem);
 }
 
 SplitSide SplitWatch::own_side() const { return {quorum_.instance(), describe_split_nodes(nodes_.states())}; }
@@ -392,6 +396,11 @@ std::optional<HealthCheck> SplitWatch::check() const {
     }
     if (!state.suspended) return std::nullopt;
     return HealthCheck{Check::kChainSplit, true, "the operator has accepted this instance's branch"};
+}
+
+bool SplitWatch::has_young_hold() const {
+    const auto is_young = [this](const HoldState& state) { return state.hold && !state.hold->is_critical(chain_slot()); };
+    return is_young(rule_.state()) || is_young(other_state());
 }
 
 std::string SplitWatch::other_hold() const {

@@ -43,6 +43,8 @@ public:
     [[nodiscard]] bool postpones() const { return withheld_in_ && now() <= *withheld_in_ + 1; }
     // Describes the other instance's hold, if that is critical; otherwise empty.
     [[nodiscard]] std::string other_hold() const;
+    // Whether either instance has a hold that is not critical yet.
+    [[nodiscard]] bool has_young_hold() const;
     // Whether accept_branch() is in effect here, or at the other instance by its current heartbeat.
     [[nodiscard]] bool accepted() const { return rule_.state().suspended; }
     [[nodiscard]] bool other_accepted() const { return other_state().suspended; }

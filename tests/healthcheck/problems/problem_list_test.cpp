@@ -281,6 +281,16 @@ TEST(Problems, DuringAHoldAStuckOrOutdatedNodeWaitsForTheDecision) {
     }
 }
 
+TEST(Problems, DuringAHoldALockoutDoesNotAdviseToDeclareTheRecordsComplete) {
+    InstalledPair pair;
+    fail_checks(pair.primary, {Check::kChainSplit, Check::kLockedOut});
+    pair.exchange();
+    const std::vector<Problem> problems = find_problems(pair.primary);
+    const auto lockout = std::ranges::find(problems, ProblemCode::kLockedOut, &Problem::code);
+    ASSERT_NE(lockout, problems.end());
+    EXPECT_EQ(action_of(*lockout), "Decide the chain split first.");
+}
+
 constexpr const char* kFulu = "fork fulu 0x06000000 at epoch 0";
 
 // It is slot 42, and an epoch has 96 s.
