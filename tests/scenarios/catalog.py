@@ -56,7 +56,8 @@ def medians(figures: Figures) -> str:
 def split_guard(figures: Figures) -> str:
     rows = [(validators, ms(*values[:2]), ms(*values[2:])) for validators, *values in figures["latency_ms"]]
     return table("Validators | First attestation of an epoch: p50 / max, ms | Baseline: 0.4.0", rows) + (
-        f"\n\nMixed pairs that held in a split, and after the upgrade: {figures['splits']}.")
+        f"\n\nMixed pairs that held in a split, and after the upgrade: {figures['splits']}. "
+        f"Pairs of 0.4.0 that kept a hold through their upgrade: {figures['upgraded_pairs']}.")
 
 
 SLASHABLE = "Slashable attestations and blocks: {slashable} of {messages_checked}."
