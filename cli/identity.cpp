@@ -51,8 +51,9 @@ void find_person(Identity& identity, const fs::path& folder, bool take_it, Probl
         return;
     }
     if (names.empty()) {
-        problems.push_back("operator: no operator certificate and key found next to " + identity.cluster_file +
-                           "; run this on a machine that has them, or give another --cluster");
+        problems.push_back(
+            "operator: no operator certificate and key found next to " + identity.cluster_file +
+            "; run this on a machine that has them, such as the primary's or the secondary's, or give another --cluster");
         return;
     }
     std::string sentence = "operator: choose the operator certificate to use (NAME.pem next to the cluster file)";

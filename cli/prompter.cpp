@@ -16,6 +16,13 @@ Error no_input_error() { return failure(ErrorCode::kCancelled, "no input; nothin
 // Prompts go to standard error, so that standard output stays parseable.
 void put(const std::string& text) { print_error_text(text); }
 
+// Does not repeat the answer, which may be a pasted secret.
+Result<bool> parse_yes_or_no(const std::string& answer) {
+    if (answer == "yes" || answer == "y" || answer == "Yes" || answer == "Y") return true;
+    if (answer == "no" || answer == "n" || answer == "No" || answer == "N") return false;
+    return failure(ErrorCode::kInvalidArgument, "enter yes or no");
+}
+
 // Disables terminal echo for its lifetime. Pending input is kept, because users type ahead.
 class EchoGuard {
 public:
@@ -80,9 +87,9 @@ Result<std::string> Prompter::ask_secret(const std::string& question) const {
 Result<bool> Prompter::agree(const std::string& question, bool by_default) const {
     bool yes = true;
     const auto accept_input = [&yes](const std::string& answer) -> Result<void> {
-        yes = answer == "yes" || answer == "y" || answer == "Yes" || answer == "Y";
-        if (yes || answer == "no" || answer == "n" || answer == "No" || answer == "N") return success();
-        return failure(ErrorCode::kInvalidArgument, "enter yes or no");
+        HOLDFAST_TRY(const bool parsed, parse_yes_or_no(answer));
+        yes = parsed;
+        return success();
     };
     HOLDFAST_TRY(ask(question, by_default ? "yes" : "no", accept_input));
     return yes;
@@ -91,12 +98,19 @@ Result<bool> Prompter::agree(const std::string& question, bool by_default) const
 bool Prompter::offer(const std::string& question, Duration limit) const {
     if (!possible_) return false;
     const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(limit).count();
-    put(question + " (skipped after " + std::to_string(seconds) + " s) [yes]: ");
-    pollfd input{STDIN_FILENO, POLLIN, 0};
     const auto milliseconds = static_cast<int>(std::chrono::duration_cast<std::chrono::milliseconds>(limit).count());
-    const std::optional<std::string> answer = ::poll(&input, 1, milliseconds) > 0 ? read_line() : std::nullopt;
-    if (!answer) put("\n");
-    return answer && !answer->starts_with('n') && !answer->starts_with('N');
+    while (true) {
+        put(question + " (skipped after " + std::to_string(seconds) + " s) [yes]: ");
+        pollfd input{STDIN_FILENO, POLLIN, 0};
+        const std::optional<std::string> answer = ::poll(&input, 1, milliseconds) > 0 ? read_line() : std::nullopt;
+        if (!answer) {
+            put("\n");
+            return false;
+        }
+        const Result<bool> yes = parse_yes_or_no(answer->empty() ? "yes" : *answer);
+        if (yes) return yes.value();
+        put("  " + yes.error().message + "\n");
+    }
 }
 
 Result<void> confirm_by_typing(const std::string& word, bool yes, const std::string& what) {

@@ -7,6 +7,7 @@
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/worker_pool.hpp"
+#include "shared/net/http_server.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::instance {
@@ -186,6 +187,7 @@ Task<Result<std::string>> ConfiguredNodes::change(std::string body, std::string 
                           "use --force if you know that all these nodes follow the valid branch");
     }
     if (changed) {
+        if (caller == net::kUnixPeer) caller = "a command on this instance's machine";
         NodeList wanted = list.value();
         const std::string what =
             " the beacon nodes from " + describe_node_list(with_.settings.node_list()) + " to " + describe_node_list(wanted);

@@ -179,7 +179,8 @@ std::string describe_removal(const Installation& installation, const RemovalPlan
         if (installation.book->allows(key) && plan.stopped.contains(key)) entries.push_back(installation.registry.find(key));
     }
     std::string text = "Moved " + count_text(plan.used.keys.size(), "key") + " to " + to +
-                       ", with passwords and slashing-protection data.\n" + describe_recipients(entries);
+                       (plan.used.keys.empty() ? ".\n" : ", with passwords and slashing-protection data.\n") +
+                       describe_recipients(entries);
     if (!plan.unused.keys.empty()) {
         text += "Moved " + count_text(plan.unused.keys.size(), "key") + " to " + plan.unused_folder().string() +
                 ": disabled, deleted or halted earlier. Use those only if no other client has them,\nafter removing their "
@@ -214,6 +215,13 @@ std::string describe_removal(const Installation& installation, const RemovalPlan
 }
 
 void print_delete_advice(const DeleteOptions& options, const RemovalPlan& plan, const Removal& removal) {
+    if (plan.stopped.empty() && plan.unused.keys.empty()) {
+        print_format(
+            "\nThe keys were stopped earlier, so this command had none to move. Use the folder of the earlier removal.\n"
+            "Start another client no earlier than epoch %s.\n",
+            std::to_string(removal.first_safe_epoch).c_str());
+        return;
+    }
     print_format(
         "\nTo use them with another client:\n"
         "  1. Import %s/%s into it.\n"
@@ -250,6 +258,10 @@ Result<int> delete_keys(const DeleteOptions& options, const Words& operands) {
                              : choose_named_keys(operands, installation, plan, problems));
     if (!problems.empty()) return complain(kDeleteProgram, problems);
     warn_not_included(installation.unknown);
+    if (plan.running && !options.connection.json) {
+        print_error_text("Stopping " + count_text(plan.keys.size(), "key") +
+                         ". This can take a minute if another instance or a protector does not respond.\n");
+    }
     HOLDFAST_TRY(const Removal removal, remove_installed_keys(options.connection, installation, plan));
     for (const std::string& file : removal.files_left)
         print_warning(file + " also contains one of these keys: remove it with the client that wrote it");

@@ -116,11 +116,20 @@ void print_lift_plan(const LiftPlan& plan) {
     if (!plan.ending.empty() || !plan.kept.empty()) print_line("");
 }
 
-bool may_lift_shares(const KeysOptions& options, const LiftPlan& plan) {
+bool may_lift_shares(const KeysOptions& options, const Halts& halts, const LiftPlan& plan) {
     const auto has = [&plan](protection::HaltReason reason) {
         return std::ranges::count(plan.ending, reason, &protection::HaltRecord::reason) > 0;
     };
-    return has(protection::HaltReason::kReplaced) || (!options.all && may_include_shares(options.connection, options.keys));
+    // `holdfast keys delete` has taken these out of the key folder.
+    const auto was_only_moved = [&halts](const PublicKey& key) {
+        const std::vector<const protection::HaltRecord*> records = halts.records.covering(key);
+        return !records.empty() && std::ranges::all_of(records, [](const protection::HaltRecord* record) {
+            return record->reason == protection::HaltReason::kMoved;
+        });
+    };
+    std::vector<PublicKey> keys = options.keys;
+    std::erase_if(keys, was_only_moved);
+    return has(protection::HaltReason::kReplaced) || (!options.all && may_include_shares(options.connection, keys));
 }
 
 }  // namespace
@@ -196,7 +205,7 @@ int run_protection_lift(const Words& words) {
         tell(keys_outcomes(replies, "no longer halted"), connection.cluster.quorum, connection.json, meaning, more);
     if (code == kExitDone && !connection.json)
         print_line("A lifted key counts as imported: it resumes after two epochs without activity. No restart is needed.");
-    if (may_lift_shares(options, plan)) {
+    if (may_lift_shares(options, halts, plan)) {
         print_error_text(
             "If one of these keys is a share stopped by `holdfast distributed stop`, halt it again immediately: new shares "
             "have replaced it, and signing with both gets the validator slashed.\n");

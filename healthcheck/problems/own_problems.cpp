@@ -346,6 +346,9 @@ std::vector<Problem> find_check_problems(std::span<const CheckState> checks, boo
         if (!check.ok && !problem.consequence && check.last_sample_good && !check.is(Check::kHalts))
             problem.detail += ": recovered, awaiting confirmation";
         if (!waits) continue;
+        // The detail of this passing check is about past refusals.
+        if (check.ok && check.is(Check::kRefusals))
+            problem.detail = "the protectors wait with keys that are new or were imported";
         problem.code = Code::kPlannedWait;
         problem.subject = check.name;
         problem.value = clock_text(*check.planned_until, now);

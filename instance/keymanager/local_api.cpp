@@ -123,9 +123,12 @@ void LocalApi::check_effect(const SettingsChange& change, Report& report) const 
             ++count;
         }
         for (const auto& [origin, keeping] : others) {
+            const std::string source{origin == duties::SettingOrigin::kKeymanager
+                                         ? "`holdfast set --validators`, `holdfast keys add` or the Keymanager API"
+                                         : to_string(origin)};
             report.notes.push_back(std::to_string(keeping) + " of " + count_text(keys.size(), "validator") +
                                    (keeping == 1 ? " keeps" : " keep") + " another " + std::string{to_string(setting)} +
-                                   ", from " + std::string{to_string(origin)} +
+                                   ", from " + source +
                                    (origin == duties::SettingOrigin::kFeeRecipientFile ? "" : "; --validators overrides that"));
         }
         report.effective = report.effective && (keys.empty() || count < keys.size() || (removed && change.all));

@@ -5,6 +5,7 @@
 
 #include "healthcheck/other_instance.hpp"
 #include "healthcheck/page/missed.hpp"
+#include "healthcheck/sight.hpp"
 #include "instance/notify/messages.hpp"
 
 namespace holdfast::instance {
@@ -52,6 +53,8 @@ void NotableEvents::on_change(const healthcheck::Change& change, SteadyTime now)
 std::vector<Notification> NotableEvents::update(const healthcheck::StatusDocument& status, const ValidatorFacts& validators) {
     const std::pair phase{status.facts.start.has_value(), status.health.on_duty};
     if (std::exchange(phase_, phase) != phase) phase_since_ = status.steady_now;
+    // It is a step of `holdfast setup grow`, and there is no secondary yet.
+    if (takeover_ && takeover_->planned && status.health.instance == healthcheck::kTemporaryStandby) takeover_.reset();
     if (std::optional<Notification> takeover = takeover_ ? describe_takeover(*takeover_, status) : std::nullopt) {
         takeover_.reset();
         announce(std::move(*takeover));

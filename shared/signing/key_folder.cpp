@@ -374,7 +374,9 @@ private:
         const std::uintmax_t size = fs::file_size(file, error);
         if (!error && size > kWalletBytesMax) return {Kind::kUnrelated};
         Result<std::string> text = read_text_file(file.string(), kWalletBytesMax);
-        if (text && is_interchange(text.value())) return {Kind::kUnrelated};
+        // Commands import the file of this name, so they must not report it as skipped.
+        if (text && is_interchange(text.value()))
+            return {name == "slashing_protection.json" ? Kind::kIgnored : Kind::kUnrelated};
         if (text && is_proposer_config(text.value())) return {Kind::kProposerConfig};
         if (!text) return {Kind::kJson};
         const JsonFacts facts = look_at_json(text.value());

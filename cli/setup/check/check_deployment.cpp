@@ -8,10 +8,13 @@
 #include "cli/setup/check/fault_tolerance.hpp"
 #include "cli/setup/inputs/node_threshold.hpp"
 #include "cli/setup/machine/config_files.hpp"
+#include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/setup_bundle.hpp"
+#include "cli/unfinished_setup.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/net/url.hpp"
 #include "shared/protection/admin/own_files.hpp"
+#include "shared/protection/growth_file.hpp"
 
 namespace holdfast::cli {
 
@@ -22,10 +25,12 @@ struct FoundDeployment {
     bool other_unknown{false};  // a second instance is expected, and does not respond
     std::optional<InstanceAddress> other{};
     bool distributed{false};
+    bool other_not_installed{false};  // the growth has not finished
 
     [[nodiscard]] std::string text() const {
-        return (other_unknown ? "the other instance does not respond; without it, " : "") +
-               describe_single_failures(deployment);
+        if (!other_unknown || other_not_installed) return describe_single_failures(deployment);
+        return "the other instance does not respond; without it, " + describe_single_failures(deployment) +
+               ", or a beacon node that this instance needs";
     }
     // Empty if it depends on beacon nodes that are not known here.
     [[nodiscard]] std::string client_bugs() const {
@@ -83,13 +88,33 @@ Result<FoundDeployment> find_deployment(const Layout& layout, const std::string&
         return found;
     }
     found.other_unknown = true;
+    std::error_code error;
+    const bool grows = std::filesystem::exists(layout.settings() / protection::kLastClusterFile, error) ||
+                       std::filesystem::exists(ssh_growth_marker(layout), error);
+    found.other_not_installed = part == "primary" && grows;
+    return found;
+}
+
+// If the other instance's whole machine is down, the quorum has lost a protector too.
+Result<FoundDeployment> find_running_deployment(const Layout& layout, const std::string& part) {
+    HOLDFAST_TRY(FoundDeployment found, find_deployment(layout, part));
+    if (!found.other_unknown || found.other_not_installed) return found;
+    const auto view = ProtectorClusterView::open(layout, value_in(layout.file_of(part), "cluster"),
+                                                 value_in(layout.file_of("protector"), "node-id"));
+    if (!view) return found;
+    std::vector<std::string> hosts;
+    for (const ProtectorProbe& probe : view.value().query()) {
+        const protection::ClusterMember* member = view.value().cluster().member(probe.member);
+        if (member != nullptr && probe.responds()) hosts.push_back(net::host_of(member->url));
+    }
+    if (hosts.size() >= found.deployment.quorum) found.deployment.protector_hosts = std::move(hosts);
     return found;
 }
 
 }  // namespace
 
 std::string describe_deployment(const Layout& layout, const std::string& part) {
-    const Result<FoundDeployment> found = find_deployment(layout, part);
+    const Result<FoundDeployment> found = find_running_deployment(layout, part);
     if (!found) return {};
     const std::string bugs = found.value().client_bugs();
     return "Fault tolerance: " + found.value().text() + ".\n" + (bugs.empty() ? "" : "Client bugs: " + bugs + ".\n");
@@ -102,7 +127,7 @@ Result<std::optional<InstanceAddress>> find_other_instance(const Layout& layout,
 }
 
 void check_deployment(const Layout& layout, const std::string& part, Findings& findings) {
-    const Result<FoundDeployment> found = find_deployment(layout, part);
+    const Result<FoundDeployment> found = find_running_deployment(layout, part);
     if (!found) return;  // the instance's own check reports its files
     const DeployedInstance& own = found.value().deployment.instances.front();
     if (own.beacon_nodes.size() == 2 && own.threshold == 0) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -147,8 +148,11 @@ void report_problems(const std::string& part, const InstanceStatus& status, Find
     const bool effect_fails =
         std::ranges::any_of(problems, [](const page::Problem& one) { return one.consequence && one.failing; });
     bool healthy = true;
+    std::set<std::string> waits;  // several checks can report the same one
     for (const page::Problem& problem : problems) {
         if (is_checked_directly(problem, status)) continue;
+        const bool is_wait = is_one_of(problem, {health::ProblemCode::kPlannedWait});
+        if (is_wait && !waits.insert(healthcheck::title_of(problem)).second) continue;
         const std::string check = problem.id.substr(problem.id.find('/') + 1);
         const std::string what = healthcheck::within_sentence(healthcheck::title_of(problem)) +
                                  (problem.detail.empty() ? "" : ": " + problem.detail);

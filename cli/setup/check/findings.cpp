@@ -15,6 +15,11 @@ namespace {
 constexpr std::size_t kGradeWidth = 7;
 constexpr std::size_t kWarningShownMax = 80;
 
+// A long warning without its detail, which is printed above.
+std::string summary_of(const std::string& warning) {
+    return warning.size() <= kWarningShownMax ? warning : warning.substr(0, std::min(warning.find(": "), warning.find("; ")));
+}
+
 }  // namespace
 
 std::size_t Findings::failure_count() const {
@@ -41,8 +46,7 @@ std::string Findings::last_line() const {
     std::size_t count = 0;
     std::string warnings;
     for (const Finding& finding : all_) {
-        if (finding.is_warning)
-            warnings += (count++ == 0 ? "" : "; ") + shortened(healthcheck::plain_text(finding.what), kWarningShownMax);
+        if (finding.is_warning) warnings += (count++ == 0 ? "" : "; ") + summary_of(healthcheck::plain_text(finding.what));
     }
     const std::size_t failures = failure_count();
     const std::string result = failures == 0 ? summary_ : count_text(failures, "problem") + " found.";

@@ -271,6 +271,15 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
     HOLDFAST_TRY(check_option_files(options_for_secondary(primary)));
     HOLDFAST_TRY(restart_.check_no_doppelganger());
     HOLDFAST_TRY(check_secondary_times(layout_.file_of("primary"), first.chain.slot_duration));
+    const auto is_doppelganger_wait = [](const healthcheck::CheckState& check) {
+        return check.is(health::Check::kDoppelganger) && check.planned_until.has_value();
+    };
+    if (const auto primary_health = restart_.health_of("primary");
+        primary_health && std::ranges::any_of(primary_health.value().checks, is_doppelganger_wait)) {
+        print_warning(
+            "keys are still in their doppelganger check, and can miss their first attestations during the growth. To avoid "
+            "that, interrupt this command before step 1, and repeat it once they attest");
+    }
     for (const std::string& name : options_to_review(primary)) {
         print_line("The secondary does not inherit `" + name + "`: set it in its secondary.toml if you need it there");
     }

@@ -121,7 +121,8 @@ Result<void> RemoteMachine::take_report(const std::string& report) {
     const std::string value = report.size() > kind.size() ? report.substr(kind.size() + 1) : "";
     login_.reports[kind] = value;
     const std::string own{version()};
-    const std::string advice = "; install the package " + target_.package + " " + own + " there";
+    const std::string advice =
+        "; install the package " + target_.package + " there, of release " + own.substr(0, own.find('+')) + " or later";
     if (kind == "error") return problem(value);
     if (kind == "missing") return problem("Holdfast is not installed" + advice);
     if (kind == "version" && value.empty()) return problem("`holdfast --version` fails" + advice);

@@ -236,7 +236,9 @@ class AtATerminal(AlarmTest):
 
     def test_setup_and_set_ask_and_test(self) -> None:
         typist = self.begin_setup()
+        typist.answer("Set up alarms now (skipped after 30 s) [yes]: ", "https://pasted.example/too-early")
         typist.answer("Set up alarms now (skipped after 30 s) [yes]: ", "")
+        self.assertLessEqual(typist.shown.count("too-early"), 1, "only the terminal may echo it")
         typist.answer("Notification URL (hidden; Enter skips it): ", SECRET)
         typist.answer("Notification URL (hidden; Enter skips it): ", self.phone.secret_url + "-mistyped")
         typist.answer("Use it anyway [no]: ", "")

@@ -43,6 +43,12 @@ TEST(Findings, AWarningIsInTheLastLine) {
     EXPECT_EQ(findings.failure_count(), 0U);
 }
 
+TEST(Findings, LongWarning_LastLineOmitsItsDetail) {
+    Findings findings;
+    findings.warn("the secondary is not ready: according to the protectors, secondary was last seen 0.2 s ago");
+    EXPECT_TRUE(findings.text().ends_with("note 1 warning: the secondary is not ready.\n"));
+}
+
 TEST(Findings, WithoutFailures_ReportsNoProblems) {
     Findings findings;
     findings.note("a membership change is in progress");

@@ -65,8 +65,10 @@ class Grow(SetupTest):
             HOSTS["p4"], "--protector-port", ports[0], "--control-port", ports[1]))
         growing.wait_line("continues automatically", 60)
         growing.wait_line("^Waiting for `holdfast setup install` of p2", LONG)
-        self.assertIn("note   `holdfast setup grow` is in progress\n       -> leave it running, and install each archive in",
-                      self.first.check())
+        checked = self.first.check()
+        self.assertIn("note   `holdfast setup grow` is in progress\n       -> leave it running, and install each archive in", checked)
+        self.assertNotIn("the other instance does not respond", checked)
+        self.assertNotIn("still in their doppelganger check", growing.printed())
         installs = self.install_archives(growing.out())
         self.assertEqual(len(installs), 3, growing.out())
         wait_until(lambda: os.path.exists(self.first.settings("secondary.toml")), LONG, "the temporary standby")
@@ -102,6 +104,7 @@ class Grow(SetupTest):
         self.assertNotIn("restart them", checked)
         clock.sleep(120)
         self.assertEqual({(one["event"], one["severity"]) for one in receiver.received}, {("takeover", "info")}, receiver.received)
+        self.assertEqual([one["text"] for one in receiver.received if "secondary is on duty" in one["text"]], [])
 
         with self.subTest("the secondary's machine reports a failure of the primary that causes no takeover"):
             for node in range(2):
@@ -109,6 +112,20 @@ class Grow(SetupTest):
             wait_until(lambda: "! On the primary's machine, sync committee messages keep failing" in self.holdfast("status", "--socket", secondary.socket("secondary")), LONG,
                        "the primary's check to fail")
             self.assertIn("WRONG  on the primary's machine, sync committee messages keep failing: ", secondary.check(code=1))
+
+    def test_during_the_first_doppelganger_check(self):
+        self.chain.time.wait_slot(self.chain.time.first_slot(self.next_epoch() + 3))
+        self.first.holdfast("setup", *self.inputs(), *self.first.ports(), "--wait", "10s", code=1)
+        self.assertNotIn("none recently", self.first.check(code=None))
+        # From the next epoch on, the check of missed attestations reports the same wait.
+        self.chain.time.wait_slot(self.chain.time.first_slot(self.next_epoch()) + 3)
+        checked = self.first.check(code=None)
+        waits = re.findall(r"(?m)^note .*planned wait until (\S+) UTC", checked)
+        self.assertTrue(waits, checked)
+        self.assertEqual(len(waits), len(set(waits)), checked)
+        growing = self.first.begin("setup", "grow", "--address", "127.0.0.2", "--secondary", HOSTS["secondary"], "--witness", HOSTS["p3"])
+        growing.wait_line("continues automatically", 60)
+        self.assertIn("warning: keys are still in their doppelganger check", growing.printed())
 
     def test_interrupted_and_repeated(self):
         """The command is killed every seven seconds, and run again without options."""

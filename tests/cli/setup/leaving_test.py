@@ -119,6 +119,26 @@ class Pair(LeavingTest):
                    for name in ("primary", "secondary")]
         self.assertEqual(advised, [True, False])
 
+    def test_a_repeated_removal_does_not_advise_importing_an_empty_folder(self) -> None:
+        self.assertIn("the primary's or the secondary's", self.on("witness", "keys", "delete", "--all", "--to", self.new_path(), code=2).stderr)
+        self.assertIn("Stopping 4 keys.", self.on("primary", "keys", "delete", "--all", "--to", self.new_path()).stderr)
+        said = self.on("primary", "keys", "delete", "--all", "--to", self.new_path()).stdout
+        self.assertRegex(said, r"(?s)Moved 0 keys.*Use the folder of the earlier removal.*no earlier than epoch \d+")
+        self.assertNotRegex(said, "with passwords|Import the keys")
+
+    def test_undoing_a_removal_gives_no_false_warning(self) -> None:
+        key, folder = self.pubkeys()[0], self.new_path()
+        self.on("primary", "keys", "delete", key, "--to", folder)
+        self.assertNotIn("distributed stop", self.on("primary", "protection", "lift", key).stderr)
+        added = self.on("primary", "keys", "add", "--from", folder)
+        self.assertNotIn("not a keystore", added.stdout + added.stderr)
+
+    def test_check_counts_the_protector_of_a_stopped_machine_as_lost(self) -> None:
+        self.machines["primary"].stop("primary")
+        self.assertRegex(self.machines["secondary"].check(code=None), "without it, duties stop .*: the machine [0-9.]+, the beacon node")
+        self.machines["primary"].end()
+        self.assertRegex(self.machines["secondary"].check(code=None), "without it, duties stop .*: the machine [0-9.]+, the machine [0-9.]+, .*or a beacon")
+
     def test_a_key_that_only_the_other_machine_has_is_missing_from_the_destination(self) -> None:
         self.machines["secondary"].stop("secondary")
         for file in pathlib.Path(self.machines["secondary"].settings("keystores")).glob(self.pubkeys()[0] + ".*"):

@@ -173,10 +173,15 @@ class Restarts(NotifiedPair):
             self.boot(name)
         self.assert_sent("info primary quorum", "info primary takeover", within=60)
 
+    def test_a_local_change_of_beacon_nodes_names_the_machine(self) -> None:
+        self.begin()
+        self.machines["primary"].holdfast("set", "--beacon-nodes", self.chain.nodes[1])
+        self.assert_sent(r"\w+ primary beacon_nodes: .*A command on this instance's machine changed the beacon nodes", within=10)
+
     def test_a_restart_without_keys_is_no_outage(self) -> None:
         self.begin()
         self.keys("primary", "delete", "--all", "--to", self.run_.path("leaving"))
-        self.assert_sent("warning primary check keys_removed", within=30)
+        self.assert_sent("warning primary check keys_removed: The validators are not working", within=30)
         for name in BOTH:
             self.machines[name].stop(name)
             self.boot(name)

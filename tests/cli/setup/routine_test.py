@@ -188,7 +188,8 @@ class Settings(PairTest):
 
         key = min(self.recipients("primary"))
         primary.holdfast("set", "--fee-recipient", POOL, "--validators", key)
-        self.assertIn("1 of 16 validators keeps another fee_recipient, from keymanager", primary.holdfast("set", "--fee-recipient", FEE_RECIPIENT))
+        self.assertIn("1 of 16 validators keeps another fee_recipient, from `holdfast set --validators`",
+                      primary.holdfast("set", "--fee-recipient", FEE_RECIPIENT))
         self.assertEqual(sorted(self.recipients("secondary").values()), [POOL, *[FEE_RECIPIENT] * 15])
         primary.holdfast("set", "--fee-recipient", NEW, "--builder", "on", "--validators", "all")
         self.assertEqual(set(self.recipients("secondary").values()), {NEW})

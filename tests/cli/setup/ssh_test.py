@@ -125,7 +125,8 @@ class Ssh(SetupTest):
         (self.hosts / "me@vps/holdfast").unlink()
         for script in ("echo holdfast 0.3.0+fd46cc1", '[ "$1" = setup ] && echo holdfast setup receive || echo holdfast 0.2.10'):
             write_script(self.hosts / SECONDARY / "holdfast", script)
-            self.assertRegex(self.refusal(*self.grow, *self.options), "(?s)is too old.*not installed; install the package holdfast-protector")
+            self.assertRegex(self.refusal(*self.grow, *self.options),
+                             r"(?s)is too old.*not installed; install the package holdfast-protector there, of release [0-9.]+ or later")
 
     def test_an_interrupt_during_a_restart_leaves_the_protector_running(self) -> None:
         self.first.holdfast("setup")
