@@ -115,6 +115,8 @@ Result<void> check_format(const Receiver& receiver) {
 }
 
 std::string json_document(const Sender& sender, const Notification& notification, WallTime when) {
+    std::string faults;
+    for (const FaultId fault : notification.faults) faults += (faults.empty() ? "" : ",") + std::to_string(fault);
     JsonWriter json;
     json.object([&] {
         json.member("event", notification.event);
@@ -127,6 +129,7 @@ std::string json_document(const Sender& sender, const Notification& notification
         json.member("code", notification.code);
         json.member("machine", notification.machine);
         json.member("subject", notification.subject);
+        json.member("faults", faults);
     });
     return json.take_line();
 }
