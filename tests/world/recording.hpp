@@ -82,6 +82,7 @@ struct Recording : Observations {
         std::string machine{};
         std::string subject{};
         std::string body{};
+        std::string faults{};
     };
     struct Problem {
         std::string code;

@@ -89,6 +89,16 @@ TEST_F(ClaimJudge, EachWarningNeedsItsOwnAllClear) {
     EXPECT_EQ(verdict(), "");
 }
 
+TEST_F(ClaimJudge, AnAllClearUnderAnotherCodeMustNameTheWarningsFault) {
+    notify("open", "node_late", "the primary's machine");
+    recording.notifications.back().faults = "12";
+    notify("resolved", "node_down", "both machines");
+    recording.notifications.back().faults = "2,123";
+    EXPECT_EQ(verdict(), "claim: all-clear");
+    recording.notifications.back().faults = "2,12";
+    EXPECT_EQ(verdict(), "");
+}
+
 TEST(ClaimTrials, AreValidAndReplayFromTheirText) {
     std::size_t one_validator = 0;
     for (std::uint64_t seed = 1; seed <= 500; ++seed) {

@@ -178,13 +178,13 @@ bool clears(const Recording::Notification& later, const Recording::Notification&
 std::vector<Recording::Notification> open_warnings(const Recording& recording) {
     std::vector<Recording::Notification> open;
     for (const Recording::Notification& one : recording.notifications) {
-        // The fault of a protector or beacon node may get worse under another code, and then has one all-clear.
-        const auto is_replaced = [&one](const Recording::Notification& warning) {
-            return one.state == "open" && one.critical && !warning.critical && !one.subject.empty() &&
-                   one.subject == warning.subject && one.machine == warning.machine;
+        // A fault may get worse, spread or move under another code. Its one all-clear then names it by number.
+        const auto names_fault = [&one](const Recording::Notification& warning) {
+            return (one.state == "resolved" || one.state == "summary") && !one.alarming && !warning.faults.empty() &&
+                   ("," + one.faults + ",").find("," + warning.faults + ",") != std::string::npos;
         };
         std::erase_if(open,
-                      [&](const Recording::Notification& warning) { return clears(one, warning) || is_replaced(warning); });
+                      [&](const Recording::Notification& warning) { return clears(one, warning) || names_fault(warning); });
         if (one.alarming && one.state == "open") open.push_back(one);
     }
     return open;

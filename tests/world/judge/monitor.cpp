@@ -164,9 +164,10 @@ private:
         const std::string& severity = fields["severity"];
         const std::string text = severity + " " + fields["event"] + " from " + fields["instance"] + ": " + fields["text"];
         world_.trace("monitor", "notification: " + text);
-        world_.recording.notifications.push_back(
-            {world_.now(), severity != "info", text, severity == "critical", fields["instance"] == instance_name(1) ? 1U : 0U,
-             fields["event"], fields["state"], fields["code"], fields["machine"], fields["subject"], fields["text"]});
+        world_.recording.notifications.push_back({world_.now(), severity != "info", text, severity == "critical",
+                                                  fields["instance"] == instance_name(1) ? 1U : 0U, fields["event"],
+                                                  fields["state"], fields["code"], fields["machine"], fields["subject"],
+                                                  fields["text"], fields["faults"]});
         co_return net::make_response(200, "text/plain", "");
     }
 
