@@ -23,7 +23,7 @@ constexpr const char* kGrowExamples =
     "  sudo holdfast setup grow --address 10.0.1.1 --secondary 10.0.1.2 --protector 10.0.1.3 --protector 10.0.1.4\n"
     "\n"
     "Run it on the machine where you ran `holdfast setup`, and leave it running. With --ssh, it installs the other machines;\n"
-    "otherwise it prints a command for each. This takes about four epochs, and no duty is missed.\n"
+    "otherwise it prints a command for each. This takes about four epochs, while the validators keep attesting.\n"
     "It continues if its terminal is lost. After an interruption, run it again to resume, however much later. The\n"
     "addresses and the options for ssh are then needed only to correct one.\n";
 
