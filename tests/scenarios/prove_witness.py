@@ -200,6 +200,9 @@ class Proof:
         self._boot(machine)
         said = self._meanwhile(lambda: as_user(machine, f"sudo holdfast setup install {name}.tar.gz {options}"))
         self._expect("it needs 2 of the 2 other protectors" in said, f"the {name} did not rejoin:\n{said}")
+        if machine is self._secondary:
+            # docs/operate/recovery.md requires this after an installation from the first archive.
+            as_user(self._primary, "sudo " + as_user(machine, "sudo holdfast keys pair").splitlines()[-1])
         self._wait_until_whole()
         self._note(f"{name} rejoined", {"seconds": round(time.time() - started)})
 
