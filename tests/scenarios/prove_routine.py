@@ -155,7 +155,7 @@ class Routine(Proof):
         self._diagnosed(self._primary, r"Signing: +yes.*Action: +none")
 
     def _faults(self) -> None:
-        for machine, unit, pattern in ((self._secondary, SECONDARY, r"Failover: +NOT READY.*Action: +secondary does not respond"),
+        for machine, unit, pattern in ((self._secondary, SECONDARY, r"Failover: +NOT READY.*Action: +On the secondary's machine, Holdfast does not respond"),
                                        (self._witness, PROTECTOR, r"Failover: +AT RISK.*Action: +Protector p3 on the witness is unreachable")):
             machine.must("systemctl", "stop", unit)
             self._diagnosed(self._primary, pattern)
