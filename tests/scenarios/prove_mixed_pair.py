@@ -3,7 +3,7 @@
 Three pairs go through the same faults and commands: one of the earlier release alone, one with this version as its primary, and one
 with this version as its secondary. Each instance has its own beacon node. After each step, the expected instance must be on duty
 and attest. A mixed pair may take at most two slots longer than the earlier release alone, and nothing may be slashable.
-Either instance must notify the death of the other, and its return.
+Either instance must notify the death of the other, and its return. Only a secondary of 0.2.0 has no all-clear for its takeover.
 """
 import argparse
 import concurrent.futures
@@ -87,7 +87,8 @@ class MixedPair:
             dead.kill()
             self.wait_notified(survivor, "warning", {"check", "takeover"})
             self.start_again(dead)
-            self.wait_notified(None, "info", {"check"})
+            if survivor is self.primary or not version_of(survivor.argv[0]).startswith("0.2."):
+                self.wait_notified(None, "info", {"check"})
         self.primary.wait_for(lambda health: health["on_duty"], TIMEOUT_S, "the failback")
 
     def wait_notified(self, sender: Instance | None, severity: str, events: set[str]) -> None:
