@@ -45,9 +45,13 @@ REJECTION_IN_LOG = {"prysm": "Invalid payload status", "lodestar": "execStatus=I
 # A restarted Prysm can end its initial sync short of the head, and syncs again only when it is two epochs behind.
 SYNC_SLOTS = 3 * EPOCH
 # Late in an epoch, because Prysm begins to sync again only when its peers are two epochs ahead.
-ALONE_OFFSET = 26
-# Early in an epoch, so that only the majority justifies it.
-SPLIT_OFFSET = 12
+ALONE_OFFSETS = range(24, 29)
+# So early that the earlier attesters, the quarter and the pair together cannot justify the epoch on the quarter's branch.
+SPLIT_OFFSETS = range(6, 11)
+# The rejecting node's validators do not propose in this many slots. A slot has only one or two attesters, so an early block of the
+# quarter can win. A block of the pair would turn a stuck node into one with a branch.
+LEAD_SLOTS = 4
+MAX_EPOCHS_TO_CHOOSE = 10
 
 
 class ChainSplit(DevnetScenario):
@@ -62,7 +66,7 @@ class ChainSplit(DevnetScenario):
 
     def _reject_alone(self) -> None:
         pair = self._pair
-        rejected = self._reject(ALONE_OFFSET)
+        rejected = self._reject(self._choose_slot(ALONE_OFFSETS, {*PAIR_KEYS}))
         self._figures["failover_slots"] = self._expect_failover()
         self._within(3 * EPOCH, lambda: self._node_data("/eth/v1/node/syncing").get("is_syncing", False), "the node never tries to sync")
         self._await_duties(rejected + FAILOVER_SLOTS)
@@ -77,7 +81,7 @@ class ChainSplit(DevnetScenario):
     def _reject_with_quarter(self) -> None:
         self._quarter.follow(self._devnet.urls[FAULTY])
         self._until(self._time.slot() + 1)
-        rejected = self._reject(SPLIT_OFFSET)
+        rejected = self._reject(self._choose_slot(SPLIT_OFFSETS, {*PAIR_KEYS, *QUARTER_KEYS}))
         epoch = rejected // EPOCH
         held = range((epoch + 1) * EPOCH, (epoch + 2) * EPOCH)
         self._within(held.start - self._time.slot(), lambda: bool(self._pair.notified()), "no notification before the new source")
@@ -138,7 +142,7 @@ class ChainSplit(DevnetScenario):
         pair, node = self._pair, self._devnet.urls[FAULTY]
         minority = ChainReader([node])
         for _ in range(3):
-            rejected = self._reject((self._time.slot() + 2) % EPOCH)
+            rejected = self._reject(self._time.slot() + 2)
             self._until(rejected + 4)
             if self._reader.block(rejected):
                 break
@@ -157,10 +161,22 @@ class ChainSplit(DevnetScenario):
         self._within(EPOCH, lambda: not any(map(pair.alarms, INSTANCES)), "the hold outlasts the split")
         self._figures["hold_after_repair_slots"] = self._time.slot() - repaired
 
-    def _reject(self, offset: int) -> int:
-        """Waits for that slot of an epoch, and returns the slot of the rejected block."""
-        engine, now = self._devnet.engine, self._time.slot()
-        self._until(now + (offset - 1 - now) % EPOCH)
+    def _choose_slot(self, offsets: range, followers: set[int]) -> int:
+        """The next slot at one of these offsets in its epoch that begins LEAD_SLOTS without a proposal of those validators."""
+        first = self._time.slot() // EPOCH
+        for epoch in range(first, first + MAX_EPOCHS_TO_CHOOSE):
+            self._until(epoch * EPOCH)
+            duties = self._reader.get(f"/eth/v1/validator/duties/proposer/{epoch}")["data"]
+            theirs = {int(duty["slot"]) for duty in duties if int(duty["validator_index"]) in followers}
+            for slot in (epoch * EPOCH + offset for offset in offsets):
+                if slot > self._time.slot() + 1 and theirs.isdisjoint(range(slot, slot + LEAD_SLOTS)):
+                    return slot
+        raise ProcessError("no epoch has suitable proposers")
+
+    def _reject(self, slot: int) -> int:
+        """Returns the slot of the rejected block, which is later if that slot is empty."""
+        engine = self._devnet.engine
+        self._until(slot - 1)
         self._expect_common_chain()
         engine.reject_next()
         if not self._within(EPOCH, lambda: bool(engine.first_rejected)):
