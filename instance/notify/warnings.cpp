@@ -36,6 +36,7 @@ constexpr std::size_t kWarningsKept = 32;
 
 bool is_notified(const Problem& problem) { return !row_of(problem.code).event.empty(); }
 bool is_critical(const Problem& problem) { return problem.severity == Severity::kCritical; }
+bool is_hold(const Problem& problem) { return row_of(problem.code).check == health::Check::kChainSplit; }
 bool is_fault(const Problem& problem) { return !problem.planned && !is_advisory(problem) && is_notified(problem); }
 
 health::ProblemCode code_of_released(const std::string& id) {
@@ -50,7 +51,7 @@ health::ProblemCode code_of_released(const std::string& id) {
 }
 
 // The list cannot show this problem now, so its absence is no recovery.
-bool may_be_hidden(const Problem& problem, const StatusDocument& status) {
+bool may_be_hidden(const Problem& problem, const StatusDocument& status, bool other_may_hold) {
     if (status.facts.start || status.health.keys_removed) return true;
     const health::ProblemRow& row = row_of(problem.code);
     // The loss has only moved if the instance that took over gets nothing included either.
@@ -64,6 +65,7 @@ bool may_be_hidden(const Problem& problem, const StatusDocument& status) {
     return std::ranges::any_of(status.problems, [&](const Problem& one) {
         if (!one.planned && can_explain(one, problem)) return true;
         if (!kAbsences.contains(row_of(one.code).component)) return false;
+        if (other_may_hold) return true;
         // Only one of the instances finds these.
         if (problem.code == health::ProblemCode::kProtectorLinkDown || row.component == Component::kSettings) return true;
         return !seen_from_here && !problem.machine.empty() && healthcheck::machines_overlap(one.machine, problem.machine);
@@ -109,6 +111,7 @@ void Warnings::adopt(const Warning& warning) {
         if (!own->resolved_at) withdrawn_.push_back(warning.fault);
         own->latest = warning;
         own->repeat = false;
+        own->harmless_since.reset();
     }
 }
 
@@ -236,14 +239,29 @@ std::optional<Notification> Warnings::explain_takeover(const Problem& problem, c
     return warn(problem, status, true);
 }
 
+// A hold at the standby is critical too, so the severity does not change when attestations stop.
+void Warnings::repeat_if_hold_stops_duties(Fault& fault, const StatusDocument& status) {
+    const bool here = performs_duties_here(status);
+    if (!here && !other_is_on_duty(status)) return;
+    const bool stops =
+        here ? find_failing(status.health.checks, health::Check::kChainSplit) != nullptr : !other_hold_of(status).empty();
+    if (!stops) {
+        if (!fault.harmless_since) fault.harmless_since = status.steady_now;
+        return;
+    }
+    if (fault.harmless_since && status.steady_now - *fault.harmless_since >= kImprovementLasts) fault.repeat = true;
+    fault.harmless_since.reset();
+}
+
 void Warnings::add_warnings(const StatusDocument& status, std::vector<Notification>& messages) {
     for (const Problem& problem : status.problems) {
         if (!problem.due || !is_notified(problem)) continue;
-        const Fault* known = fault_of(problem);
+        Fault* known = fault_of(problem);
         Duration wait{};
         if (known == nullptr) {
             if (is_covered(problem, status.steady_now)) continue;
         } else {
+            if (is_hold(problem)) repeat_if_hold_stops_duties(*known, status);
             const Warning& sent = known->latest;
             const bool is_new = known->repeat || (!problem.revision.empty() && problem.revision != sent.problem.revision) ||
                                 (problem.machine == healthcheck::kBothMachines && !sent.problem.machine.empty() &&
@@ -266,7 +284,9 @@ bool Warnings::has_ended(Fault& fault, const StatusDocument& status) {
     const bool boots = std::ranges::any_of(status.problems, [&](const Problem& one) {
         return !one.consequence && is_part_of_boot(one, fault, now) && fault_of(one) == nullptr;
     });
-    if (present || boots || may_be_hidden(sent, status)) {
+    if (present && is_hold(sent)) fault.holds_only_here = other_hold_of(status).empty();
+    const bool other_may_hold = is_hold(sent) && !fault.holds_only_here && !status.branch_accepted;
+    if (present || boots || may_be_hidden(sent, status, other_may_hold)) {
         fault.absent_since.reset();
         return false;
     }

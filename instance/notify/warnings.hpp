@@ -52,9 +52,11 @@ private:
         bool of_older_release{false};  // only its event and check are known
         std::optional<SteadyTime> last_seen{};
         std::optional<SteadyTime> absent_since{};
-        std::optional<SteadyTime> resolved_at{};  // its all-clear is queued
+        std::optional<SteadyTime> resolved_at{};     // its all-clear is queued
+        std::optional<SteadyTime> harmless_since{};  // of a hold: the instance on duty has not held since
         SteadyTime queued_at{};
-        bool repeat{false};  // a receiver has not had its warning
+        bool holds_only_here{false};  // of a hold, when it was last present
+        bool repeat{false};           // a receiver has not had its warning
     };
 
     std::vector<Fault> faults_;
@@ -81,6 +83,7 @@ private:
     [[nodiscard]] bool is_covered(const healthcheck::Problem& problem, SteadyTime now) const;
     [[nodiscard]] Notification warn(const healthcheck::Problem& problem, const healthcheck::StatusDocument& status,
                                     bool took_over);
+    static void repeat_if_hold_stops_duties(Fault& fault, const healthcheck::StatusDocument& status);
     void add_warnings(const healthcheck::StatusDocument& status, std::vector<Notification>& messages);
     [[nodiscard]] bool has_ended(Fault& fault, const healthcheck::StatusDocument& status);
     void add_all_clears(const healthcheck::StatusDocument& status, std::vector<Notification>& messages);

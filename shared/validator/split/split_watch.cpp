@@ -83,6 +83,12 @@ void SplitWatch::read_heartbeats() {
     other_expires_ = clock_.steady() + kCurrentHeartbeatAge - current.front().age;
     silence_is_known_ = false;
     other_ = std::move(beat);
+    if (const HoldState state = other_state(); state.hold && state.hold->is_critical(chain_slot())) {
+        last_other_hold_ = state;
+    } else if (other_->head) {
+        // An instance without a head may not have loaded its hold yet.
+        last_other_hold_ = {};
+    }
     if (rule_.yield_to(other_state(), chain_slot()))
         log_warn("Chain split: holding again, because the branch of {} was accepted instead", other_side_.instance);
 }
@@ -356,6 +362,7 @@ Task<Result<std::string>> SplitWatch::accept_branch(std::string by) {
                              : ""));
     }
     log_warn("Chain split: {} has accepted this instance's branch", by);
+    last_other_hold_ = {};
     quorum_.heartbeats().beat_now();
     store();
     const std::string problem = co_await file_.flush(clock_.steady() + kHoldFlushMax);
@@ -404,9 +411,11 @@ bool SplitWatch::has_young_hold() const {
 }
 
 std::string SplitWatch::other_hold() const {
-    const HoldState state = other_state();
+    const bool is_current = other_state().hold.has_value();
+    const HoldState state = is_current ? other_state() : last_other_hold_;
     if (!state.hold || !state.hold->is_critical(chain_slot())) return {};
-    return describe_hold(state, other_side_, own_side(), nodes_.spec().slots_per_epoch());
+    return describe_hold(state, other_side_, own_side(), nodes_.spec().slots_per_epoch()) +
+           (is_current ? "" : "; this is the last report of " + other_side_.instance);
 }
 
 }  // namespace holdfast::validator

@@ -41,7 +41,7 @@ public:
     [[nodiscard]] std::optional<HealthCheck> check() const;
     // Whether review() has withheld an attestation in this or the previous slot, and passed none since.
     [[nodiscard]] bool postpones() const { return withheld_in_ && now() <= *withheld_in_ + 1; }
-    // Describes the other instance's hold, if that is critical; otherwise empty.
+    // Describes the other instance's hold, if that is critical; otherwise empty. Its silence does not end that hold.
     [[nodiscard]] std::string other_hold() const;
     // Whether either instance has a hold that is not critical yet.
     [[nodiscard]] bool has_young_hold() const;
@@ -73,7 +73,8 @@ private:
     bool silence_is_known_{false};                // a quorum of protectors has no current heartbeat of the other instance
     std::optional<protection::Heartbeat> other_;  // while it is current
     SteadyTime other_expires_{};
-    SplitSide other_side_;  // the last that is known
+    SplitSide other_side_;       // the last that is known
+    HoldState last_other_hold_;  // critical, and not known to have ended
 
     std::optional<ethereum::AttestationData> first_use_;  // the newest attestation whose source waits for a test
     Heads tested_{};
