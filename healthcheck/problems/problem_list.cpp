@@ -9,6 +9,7 @@
 #include "healthcheck/problems/missed_problems.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "healthcheck/problems/pair_problems.hpp"
+#include "healthcheck/role.hpp"
 #include "shared/health/problems.hpp"
 
 namespace holdfast::healthcheck {
@@ -29,8 +30,10 @@ void set_effects(const StatusDocument& status, std::vector<Problem>& problems) {
     std::string standby;
     if (performs_duties_here(status)) standby = other_machine_of(status);
     if (other_is_on_duty(status)) standby = own_machine_of(status);
-    const bool other_is_unreachable = status.protectors.size() > 2 && (status.knows_peer || !own_machine_of(status).empty()) &&
-                                      !other_summary_of(status) && !status.other_problems;
+    // A primary learns of a secondary from its polls or from a quorum, so one that is still starting may not know of it.
+    const bool may_be_pair = status.knows_peer || !own_machine_of(status).empty() || status.health.state == state::kStarting;
+    const bool other_is_unreachable =
+        status.protectors.size() > 2 && may_be_pair && !other_summary_of(status) && !status.other_problems;
     for (Problem& problem : problems) {
         const health::ProblemRow& row = row_of(problem.code);
         const bool at_standby = !standby.empty() && problem.machine == standby;
