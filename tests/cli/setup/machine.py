@@ -2,6 +2,7 @@
 import glob
 import json
 import os
+import select
 import signal
 import tomllib
 
@@ -13,6 +14,18 @@ from harness.terminal import Terminal
 
 FEE_RECIPIENT = "0x8943545177806ed17b9f23f0a21ee5948ecaa776"
 LONG = 600
+
+
+def has_exited(pid: int) -> bool:
+    """A process that is exiting loses its command line before its sockets are closed, so pids() cannot tell."""
+    try:
+        process = os.pidfd_open(pid)
+    except ProcessLookupError:
+        return True
+    try:
+        return bool(select.select([process], [], [], 0)[0])
+    finally:
+        os.close(process)
 
 
 class Machine:
@@ -106,14 +119,16 @@ class Machine:
         (children.send_signal if children else os.kill)(pid, number)
 
     def stop(self, part, number=signal.SIGTERM):
-        self.send_signal(self.pids()[part], number)
-        wait_until(lambda: part not in self.pids(), LONG, f"the {part} to end")
+        process = self.pids()[part]
+        self.send_signal(process, number)
+        wait_until(lambda: has_exited(process), LONG, f"the {part} to end")
 
     def end(self, number=signal.SIGTERM):
         """Stops the programs that setup started on this machine."""
-        for process in self.pids().values():
+        processes = self.pids().values()
+        for process in processes:
             self.send_signal(process, number)
-        wait_until(lambda: not self.pids(), 60, f"the programs in {self.root} to end")
+        wait_until(lambda: all(map(has_exited, processes)), 60, f"the programs in {self.root} to end")
 
     def logs(self, lines=15):
         text = ""
