@@ -74,6 +74,12 @@ bool is_included_on_duty(const StatusDocument& status) {
     return other_is_on_duty(status) && (status.comparison.peer.some_included || status.comparison.peer.included);
 }
 
+bool is_cut_off(const StatusDocument& status) {
+    return std::ranges::any_of(status.problems, [](const Problem& problem) {
+        return problem.code == health::ProblemCode::kNoQuorum && problem.effect == health::Effect::kUnknown;
+    });
+}
+
 bool has_hold(const StatusDocument& status) {
     return find_failing(status.health.checks, Check::kChainSplit) != nullptr || !other_hold_of(status).empty();
 }

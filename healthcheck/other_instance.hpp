@@ -28,6 +28,9 @@ namespace holdfast::healthcheck {
 [[nodiscard]] bool in_maintenance(const StatusDocument& status);
 // Describes the other instance's hold in a chain split, if that is critical; otherwise empty.
 [[nodiscard]] std::string other_hold_of(const StatusDocument& status);
+// This instance reaches no quorum and no other instance, so it cannot know whether that one is on duty. Needs
+// `status.problems`.
+[[nodiscard]] bool is_cut_off(const StatusDocument& status);
 // Whether either instance has a critical hold.
 [[nodiscard]] bool has_hold(const StatusDocument& status);
 // The instance on duty has had a message included since duty last moved.

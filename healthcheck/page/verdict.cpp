@@ -136,7 +136,7 @@ SigningLine signing_line(const StatusDocument& status, const std::optional<Healt
     // The other two machines have a quorum if they are running.
     if (has(health::ProblemCode::kIsolated))
         return {SigningState::kUnconfirmed, "NOT CONFIRMED: not by this instance, which reaches no other machine"};
-    if (cause && cause->code == health::ProblemCode::kNoQuorum && cause->effect == health::Effect::kUnknown)
+    if (is_cut_off(status))
         return {SigningState::kUnconfirmed,
                 "NOT CONFIRMED: not by this instance, which reaches no quorum and no other instance"};
     if (on_duty && !on_duty->signing_text.empty())

@@ -62,6 +62,10 @@ bool may_be_hidden(const Problem& problem, const StatusDocument& status, bool ot
         return true;
     constexpr health::Components kAbsences{Component::kMachine, Component::kInstance, Component::kNetwork};
     const bool seen_from_here = row.component == Component::kProtector || row.component == Component::kMachine;
+    // Without a quorum and without polls, nothing reports on the other machine, or on the link to it.
+    if (is_cut_off(status) && !seen_from_here && !problem.machine.empty() &&
+        healthcheck::machines_overlap(other_machine_of(status), problem.machine))
+        return true;
     return std::ranges::any_of(status.problems, [&](const Problem& one) {
         if (!one.planned && can_explain(one, problem)) return true;
         if (!kAbsences.contains(row_of(one.code).component)) return false;

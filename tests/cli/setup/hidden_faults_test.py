@@ -1,4 +1,5 @@
 """Goal: reports stay true in faults that cost no attestation yet. Method: an installed pair with one validator, in virtual time."""
+import pathlib
 import signal
 
 from harness import clock, http_json
@@ -48,6 +49,31 @@ class UnknownDuties(NotifiedPair):
                 self.chain.faults(node, path_latency_ms={"duties/proposer": 60000 if node in broken else 0})
             clock.sleep(120)
             self.assertIn("by " + expected, self.verdict("primary")["Signing"], broken)
+
+
+class BrokenLink(NotifiedPair):
+    def test_losing_the_quorum_is_no_repair_of_the_link(self) -> None:
+        def all_clears() -> set[str]:
+            return {one["instance"] for one in self.receiver.received if (one["severity"], one["code"]) == ("info", "link_down")}
+
+        self.begin()
+        configuration = pathlib.Path(self.machines["secondary"].settings("secondary.toml"))
+        original = configuration.read_text()
+        self.machines["secondary"].set_option("secondary", "primary", "https://127.0.0.9:7772")
+        self.restart("secondary")
+        clock.sleep(120)
+        self.assertEqual({one["instance"] for one in self.receiver.received if one["code"] == "link_down"}, set(BOTH))
+        for name in ("primary", "witness"):
+            self.machines[name].stop("protector", signal.SIGKILL)
+        clock.sleep(120)
+        self.assertEqual(all_clears(), set())
+
+        configuration.write_text(original)
+        for name in ("witness", "primary"):
+            self.boot(name)
+        self.restart("secondary")
+        clock.sleep(300)
+        self.assertIn("primary", all_clears())
 
 
 class RebootLoop(NotifiedPair):
