@@ -25,6 +25,7 @@ using distributed::NodesView;
 
 constexpr const char* kTestProgram = "holdfast distributed test";
 constexpr Duration kSettleTime = std::chrono::seconds{2};
+constexpr int kPreviewPolls = 20;  // one per kSettleTime: over three slots on mainnet
 constexpr Duration kRelayTimeout = std::chrono::seconds{3};
 
 // The lock has been verified, so only its remarks and the problems of the other files are printed.
@@ -39,9 +40,20 @@ void test_files(const distributed::NodeFolder& folder, Checklist& list) {
     if (list.failed() == 0) list.add({"lock, addresses, key shares and deposit data in " + folder.path.string(), ""});
 }
 
+// It reports no obstacle, but cannot know that yet.
+bool is_unconfirmed(const NodeResponse& response) {
+    if (!response.view || !response.view->awaits_preview) return false;
+    const std::optional<distributed::Readiness>& readiness = response.view->nodes[response.view->me].readiness;
+    return readiness && readiness->can_sign();
+}
+
 // What the nodes know of each other travels in heartbeats, so it is incomplete just after a node has started.
 NodeResponses request_settled_views(const distributed::TransportSettings& settings) {
     NodeResponses all = request_views(settings);
+    for (int poll = 0; poll < kPreviewPolls && std::ranges::any_of(all, is_unconfirmed); ++poll) {
+        pause_for(kSettleTime);
+        all = request_views(settings);
+    }
     const auto is_fine = [](const NodeResponse& response) {
         return !response.view || distributed::node_problems(*response.view).empty();
     };
@@ -97,6 +109,7 @@ void test_node(const NodeResponses& all, std::size_t node, Checklist& list) {
     }
     std::string obstacles = "its release does not report them";
     if (reported->readiness) obstacles = reported->readiness->describe();
+    if (is_unconfirmed(all[node])) obstacles = "it does not know yet whether its protectors would approve; repeat the test";
     list.add({name + ": beacon nodes, protectors and signer", obstacles});
     list.add({name + ": links to its peers", first_problem(all, [node](const NodesView& view) -> std::string {
                   const distributed::NodeView& seen = view.nodes[node];

@@ -134,8 +134,14 @@ Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const va
     ShareWatch watch{{deps_.clock, deps_.workers, deps_.cluster, folder_, *quorum_, nodes, engine.validators()}};
     const ethereum::SlotClock slots{nodes.spec(), nodes.genesis().time};
     distributed::Readiness reported;
+    bool has_preview = false;
+    transport_.set_awaits_preview(true);
     for (;;) {
         const ShareWatch::State state = co_await watch.look();
+        has_preview = has_preview || engine.reports().expected_refusals().slot != Slot{};
+        // Nothing is previewed before genesis.
+        transport_.set_awaits_preview(!has_preview && state.validators_in_use > 0 &&
+                                      slots.slot_at(deps_.clock.now()) != Slot{});
         node_->set_share_obstacles(state.obstacles);
         transport_.set_validators_in_use(state.validators_in_use);
         transport_.set_fee_recipients(hash_fee_recipients(folder_.lock, proposers));

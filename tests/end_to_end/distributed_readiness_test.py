@@ -61,6 +61,18 @@ class ReadinessTest(RigTest):
         self.wait_status("3 can sign")
         self.assertIn("partial signatures of node 1: none for 1 of 8", self.holdfast("distributed", "test", self.peers[0].folder, code=1))
 
+    def test_an_import_fails_the_test_right_after_the_start(self) -> None:
+        self.chain.time.wait_slot(self.chain.time.first_slot(3) + 1)
+        node, file = self.peers[3], self.run_.path("export.json")
+        node.instance.process.stop()
+        self.holdfast("protection", "export", file, "--cluster", node.protectors.file)
+        self.chain.time.wait_slot(self.chain.time.first_slot(6))
+        self.holdfast("protection", "import", file, "--cluster", node.protectors.file)
+        node.instance.start()
+        self.chain.time.wait_slot(self.chain.time.first_slot(6), 0.2)
+        self.assertRegex(self.holdfast("distributed", "test", self.peers[0].folder, code=1),
+                         "WRONG  node 3: beacon nodes, protectors and signer.*its protectors block signing")
+
     def test_a_stuck_beacon_node(self) -> None:
         self.chain.time.wait_slot(2)
         self.chain.faults(3, stuck=True)

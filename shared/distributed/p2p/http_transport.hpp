@@ -105,6 +105,8 @@ public:
         std::erase_if(checkpoints_, [epoch](const auto& old) { return old.first + 1 != epoch; });
         checkpoints_.emplace(epoch, hash);
     }
+    // See NodesView::awaits_preview.
+    void set_awaits_preview(bool awaits) { awaits_preview_ = awaits; }
     // Serves POST /v1/test while this process is on duty. The handler returns the response's JSON.
     using TestHandler = std::function<Task<Result<std::string>>()>;
     void on_test(TestHandler handler) { test_handler_ = std::move(handler); }
@@ -202,6 +204,7 @@ private:
     std::uint64_t last_batch_{0};
     Readiness readiness_;
     std::map<Epoch, Root> checkpoints_;
+    bool awaits_preview_{false};
     std::size_t validators_in_use_{0};
     Handler handler_;
     TestHandler test_handler_;

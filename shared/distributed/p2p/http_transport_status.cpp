@@ -219,7 +219,8 @@ NodesView HttpTransport::view() const {
                    .me = settings_.me,
                    .threshold = settings_.threshold,
                    .nodes = {},
-                   .checkpoints = checkpoints_};
+                   .checkpoints = checkpoints_,
+                   .awaits_preview = awaits_preview_};
     for (std::size_t node = 0; node < settings_.nodes.size(); ++node)
         view.nodes.push_back(node == settings_.me ? view_of_self() : view_of_peer(node));
     for (const std::uint16_t node : filter_.doubled(clock_.steady())) view.nodes[node].doubled = true;

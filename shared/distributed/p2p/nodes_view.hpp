@@ -59,6 +59,8 @@ struct NodesView {
     std::vector<NodeView> nodes;
     // The hash of the source and target that its beacon nodes confirm, by target epoch. It has the last two.
     std::map<Epoch, Root> checkpoints{};
+    // It has just started, and its readiness does not show yet whether its protectors would refuse attestations.
+    bool awaits_preview{false};
     friend bool operator==(const NodesView&, const NodesView&) = default;
 
     // Whether our frames get to the node: by its own report, or else because a route to it works.

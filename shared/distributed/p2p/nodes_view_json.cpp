@@ -118,6 +118,7 @@ std::string render_nodes_view(const NodesView& view) {
         json.count("threshold", view.threshold);
         json.count("signers", view.signers());
         json.count("needed", view.needed());
+        if (view.awaits_preview) json.member("awaits_preview", true);
         json.object("checkpoints", [&] {
             for (const auto& [epoch, hash] : view.checkpoints) json.member(to_string(epoch), hash);
         });
@@ -136,6 +137,7 @@ Result<NodesView> parse_nodes_view(std::string_view text) {
         fields.optional("me", view.me, json::kCount);
         fields.optional("threshold", view.threshold, json::kCount);
         fields.optional("nodes", view.nodes, json::List{kNodeViewJson});
+        fields.optional("awaits_preview", view.awaits_preview);
         if (!fields.reads("checkpoints")) return;
         reader.object([&](std::string_view number) {
             const Result<std::uint64_t> epoch = parse_decimal(number);
