@@ -82,7 +82,9 @@ struct RequestReader::Parser {
     // Until the parser wants more bytes, is done, or can't go on.
     void consume() {
         // Some old clients send an empty line after a body (RFC 9112, section 2.2).
-        while (!parser->got_some() && starts_with_line_end()) buffer.consume(2);
+        while (!parser->got_some() && unread().starts_with("\r\n")) buffer.consume(2);
+        // Its line feed may come with the next read.
+        if (!parser->got_some() && unread() == "\r") return;
         while (buffer.size() > 0 && !parser->is_done() && !error) {
             boost::system::error_code result;
             const bool in_header = !parser->is_header_done();
@@ -101,9 +103,9 @@ struct RequestReader::Parser {
         }
     }
 
-    [[nodiscard]] bool starts_with_line_end() const {
+    [[nodiscard]] std::string_view unread() const {
         const auto data = buffer.cdata();
-        return data.size() >= 2 && std::string_view{static_cast<const char*>(data.data()), 2} == "\r\n";
+        return {static_cast<const char*>(data.data()), data.size()};
     }
 
     void begin_body() {
@@ -143,7 +145,7 @@ RequestReader::Stage RequestReader::advance() {
     if (parser_->error) return Stage::kRejected;
     if (parser_->parser->is_done()) return Stage::kComplete;
     if (parser_->parser->is_header_done()) return Stage::kBody;
-    return parser_->buffer.size() > 0 ? Stage::kHeader : Stage::kIdle;
+    return parser_->parser->got_some() ? Stage::kHeader : Stage::kIdle;
 }
 
 bool RequestReader::expects_continue() const {

@@ -169,6 +169,20 @@ TEST(RequestReader, EmptyLinesBeforeARequest_AreNothing) {
     EXPECT_EQ(reader.take().url, "/b");
 }
 
+TEST(RequestReader, EmptyLineInTwoReadsIsIgnored) {
+    RequestReader reader{1024, at_most(1024)};
+    EXPECT_EQ(feed(reader, "\r"), Stage::kIdle);
+    ASSERT_EQ(feed(reader, "\nGET /a HTTP/1.1\r\n\r\n\r"), Stage::kComplete);
+    EXPECT_EQ(reader.take().url, "/a");
+    EXPECT_EQ(reader.advance(), Stage::kIdle);
+    EXPECT_EQ(feed(reader, "GET /b HTTP/1.1\r\n\r\n"), Stage::kRejected) << "a carriage return alone is no empty line";
+}
+
+TEST(RequestReader, IsNotIdleAfterTheRequestLine) {
+    RequestReader reader{1024, at_most(1024)};
+    EXPECT_EQ(feed(reader, "GET /a HTTP/1.1\r\n"), Stage::kHeader);
+}
+
 constexpr WallTime kNow{std::chrono::seconds{784'111'777}};
 const std::string kDate = "date: Sun, 06 Nov 1994 08:49:37 GMT\r\n";  // the example of RFC 9110
 
