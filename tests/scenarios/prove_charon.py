@@ -90,8 +90,9 @@ class Move:
             holdfast("distributed", "identity", folder, "--url", f"https://127.0.0.1:{port}")
         for folder in folders:
             holdfast("distributed", "identity", folder, *(os.path.join(other, "identity.toml") for other in folders if other != folder))
-        # Charon tells its beacon nodes the fee recipients at the start of an epoch.
-        before = self._judge_epoch("behind Charon", time.slots_per_epoch)
+        # Charon tells its beacon nodes the fee recipients at the start of an epoch, while it requests that slot's block. The change
+        # is therefore certain to be in force only one slot later.
+        before = self._judge_epoch("behind Charon", time.slots_per_epoch + 1)
 
         self._problems += [f"{client.name}: {check['detail']}" for client in clients for check in client.health()["checks"]
                            if check["name"] == "all_duties" and not check["ok"]]
