@@ -71,11 +71,14 @@ std::optional<std::uint64_t> block_arrival_ms(const ChainConfig& config, Slot sl
     SeededRandom random{draw("arrival", {config.seed, slot.value})};
     const std::uint64_t per_mille = random.below(1000);
     if (per_mille < 5) return std::nullopt;
-    if (per_mille < 7) return scaled_ms(config, between(random, 4000, 8000));
-    if (per_mille < 67) return scaled_ms(config, between(random, 3000, 4000));
+    // The times were measured with an attestation deadline of 4 s. Proposers aim at the deadline, which is 3 s from Gloas on.
+    const std::uint64_t deadline_s = config.epoch_of(slot) >= config.gloas_epoch ? 3 : 4;
+    const auto scaled = [&](std::uint64_t ms) { return scaled_ms(config, ms * deadline_s / 4); };
+    if (per_mille < 7) return scaled(between(random, 4000, 8000));
+    if (per_mille < 67) return scaled(between(random, 3000, 4000));
     const std::uint64_t percent = random.below(100);
-    if (percent < 67) return scaled_ms(config, 1500);
-    return scaled_ms(config, percent < 89 ? 2400 : 3200);
+    if (percent < 67) return scaled(1500);
+    return scaled(percent < 89 ? 2400 : 3200);
 }
 
 std::uint64_t block_import_ms(const ChainConfig& config, Slot slot, std::size_t node) {

@@ -2,10 +2,10 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <limits>
 #include <sstream>
 #include <vector>
 
+#include "extras/sim/quirks.hpp"
 #include "extras/sim/replies.hpp"
 #include "shared/base/output.hpp"
 
@@ -27,7 +27,7 @@ The first line on stdout is JSON with the node URLs, the admin URL and genesis. 
 // What is text on the command line and becomes something else.
 struct Texts {
     std::string preset{"minimal"};
-    std::string fork{"electra"};
+    std::string fork;
     std::string makes;
     std::string keys;
     std::string genesis_fork_version;
@@ -44,8 +44,8 @@ struct Texts {
     std::uint64_t proposals_of_ours{0};
     std::uint64_t sync_period{0};
     std::optional<std::uint64_t> builder_every;
-    std::uint64_t gloas_epoch{std::numeric_limits<std::uint64_t>::max()};
-    std::uint64_t fulu_epoch{std::numeric_limits<std::uint64_t>::max()};
+    std::optional<std::uint64_t> gloas_epoch;
+    std::optional<std::uint64_t> fulu_epoch;
     std::optional<std::uint64_t> heze_epoch;
     std::string blob_schedule;
     std::string gas_limit_schedule;
@@ -62,7 +62,7 @@ struct Texts {
     std::uint64_t leak_speed{1};
 };
 
-// Of the mainnet profile with a genesis of its own. The first slot of an epoch in Fulu.
+// Of the mainnet profile with a genesis of its own. The first slot of an epoch.
 constexpr std::uint64_t kMainnetStartSlot = 15'000'000;
 constexpr const char* kMainnetClients = "prysm,lighthouse,teku,prysm,lodestar,teku";
 
@@ -106,11 +106,10 @@ void add_chain_options(CLI::App& app, Texts& texts) {
     app.add_option("--slot-ms", texts.slot_ms,
                    "slot duration in milliseconds (default: 2000; 5000 for gnosis; 12000 in the mainnet profile)")
         ->check(CLI::Range(50, 600'000));
-    app.add_option("--fork", texts.fork, "fork that is active at genesis")
-        ->check(CLI::IsMember({"electra", "fulu"}))
-        ->capture_default_str();
+    app.add_option("--fork", texts.fork, "fork that is active at the start; gloas unless the epoch of a fork is given")
+        ->check(CLI::IsMember({"electra", "fulu", "gloas"}));
     app.add_option("--fulu-epoch", texts.fulu_epoch, "activation epoch of Fulu; earlier epochs use Electra");
-    app.add_option("--gloas-epoch", texts.gloas_epoch, "activation epoch of Gloas; must not precede that of Fulu");
+    app.add_option("--gloas-epoch", texts.gloas_epoch, "activation epoch of Gloas; Fulu must be active by then");
     app.add_option("--heze-epoch", texts.heze_epoch,
                    "Heze epoch reported in config/spec; the chain does not activate the fork");
     app.add_option("--blob-schedule", texts.blob_schedule, "blob schedule reported in config/spec, as EPOCH:BLOBS,...");
@@ -186,9 +185,31 @@ Result<std::vector<ScheduleEntry>> parse_schedule(const std::string& name, const
     return schedule;
 }
 
+// By default, the chain starts in the fork before the first one that is scheduled.
+std::string first_fork(const Texts& texts) {
+    if (!texts.fork.empty()) return texts.fork;
+    if (texts.fulu_epoch) return "electra";
+    return texts.gloas_epoch ? "fulu" : "gloas";
+}
+
+// On a chain that starts in Gloas, a client without a release is `next` if its newest known release lacks a route of Gloas.
+Result<std::vector<Build>> parse_clients(const std::string& text, bool gloas) {
+    HOLDFAST_TRY(std::vector<Build> builds, parse_builds(text));
+    const std::vector<std::string> names = split(text, ',');
+    for (std::size_t i = 0; i < builds.size(); ++i) {
+        Build& build = builds[i];
+        const bool incomplete = lacks(build, "/eth/v4/validator/blocks/") || lacks(build, "/validator/proposer_preferences");
+        if (gloas && incomplete && names[i].find('/') == std::string::npos) build.release = kNextRelease;
+    }
+    return builds;
+}
+
 Result<void> complete_forks(ChainConfig& config, const Texts& texts) {
-    if (!config.mainnet) config.fulu_epoch = Epoch{texts.fork == "fulu" ? 0 : texts.fulu_epoch};
-    config.gloas_epoch = Epoch{texts.gloas_epoch};
+    const std::string fork = first_fork(texts);
+    if (fork == "gloas" && (texts.fulu_epoch || texts.gloas_epoch))
+        return failure(ErrorCode::kInvalidArgument, "--fork gloas cannot be combined with --fulu-epoch or --gloas-epoch");
+    if (!config.mainnet) config.fulu_epoch = Epoch{fork == "electra" ? texts.fulu_epoch.value_or(kFarFutureEpoch.value) : 0};
+    config.gloas_epoch = fork == "gloas" ? config.fulu_epoch : Epoch{texts.gloas_epoch.value_or(kFarFutureEpoch.value)};
     if (!texts.genesis_fork_version.empty()) {
         const auto version = parse_hex<ForkVersion>(texts.genesis_fork_version);
         if (!version) return with_context("--genesis-fork-version", version.error());
@@ -222,7 +243,7 @@ Result<void> complete_scenario(ChainConfig& config, const Texts& texts) {
         return failure(ErrorCode::kInvalidArgument, "--start-slot and --slot-ms place genesis more than 50 years in the past");
     if (config.mainnet && config.anchor_slot() < config.first_slot(config.fulu_epoch))
         return failure(ErrorCode::kInvalidArgument,
-                       "--start-slot must be at least 13164640 in the mainnet profile, which starts in Fulu");
+                       "--start-slot must be at least 13164640 in the mainnet profile, which has no blocks before Fulu");
     return success();
 }
 
@@ -280,7 +301,8 @@ Result<void> complete(Options& options, const Texts& texts) {
         HOLDFAST_TRY(simulation.not_upgraded, range_within("--not-upgraded", texts.not_upgraded, simulation.nodes, "nodes"));
     }
     simulation.builder_every = texts.builder_every.value_or(config.mainnet ? 1 : 0);
-    HOLDFAST_TRY(simulation.makes, parse_builds(texts.makes.empty() && config.mainnet ? kMainnetClients : texts.makes));
+    const std::string clients = texts.makes.empty() && config.mainnet ? kMainnetClients : texts.makes;
+    HOLDFAST_TRY(simulation.makes, parse_clients(clients, first_fork(texts) == "gloas"));
     // Keys of validators that the simulation attests for would be slashed if a client used them too.
     const IndexRange& rest = simulation.attest_rest;
     options.keys = {0, rest.count == 0 ? config.validators : rest.first};
@@ -330,9 +352,9 @@ ParsedOptions parse_options(int argc, const char* const* argv) {
         return {std::nullopt, code == 0 ? 0 : 2};
     }
     Result<void> completed = complete(options, texts);
-    if (texts.profile == "mainnet" && app.count("--preset") + app.count("--fork") + app.count("--fulu-epoch") > 0)
-        completed =
-            failure(ErrorCode::kInvalidArgument, "--profile mainnet cannot be combined with --preset, --fork or --fulu-epoch");
+    if (texts.profile == "mainnet" && (app.count("--preset") > 0 || texts.fulu_epoch || texts.fork == "electra"))
+        completed = failure(ErrorCode::kInvalidArgument,
+                            "--profile mainnet cannot be combined with --preset, --fork electra or --fulu-epoch");
     if (!completed) {
         print_error_format("holdfast-sim: %s\n", completed.error().message.c_str());
         return {std::nullopt, 2};

@@ -29,7 +29,8 @@ class Program(RunTest):
 
     def test_usage_errors_and_help(self):
         for arguments in ("--nodes 0", "--preset holesky", "--not-upgraded 2:2", "--blob-schedule 3", "--attest-rest 60:10", "--keys x",
-                          "--slot-ms 200 --block-ms 300", "--nonsense", "--profile mainnet --fork fulu", "--clients teku --makes prysm"):
+                          "--slot-ms 200 --block-ms 300", "--nonsense", "--profile mainnet --fork electra", "--clients teku --makes prysm",
+                          "--fork gloas --gloas-epoch 2", "--fork electra --gloas-epoch 2"):
             self.assertTrue(self.sim(arguments, 2), arguments)
         self.assertEqual(self.sim("-h"), self.sim("--help"))
         self.sim("--address 192.0.2.1 --nodes 1", 1)
@@ -69,6 +70,20 @@ class VirtualTime(unittest.TestCase):
                 chain = Chain(run, nodes=1)
                 chain.time.wait_slot(3)
                 return http_json.get(chain.nodes[0] + "/eth/v1/beacon/blocks/2/root")["data"]["root"]
+
+    def test_the_chain_starts_in_gloas_unless_a_fork_is_named_or_scheduled(self) -> None:
+        for options, fork in {"": "gloas", "--fork gloas": "gloas", "--fork fulu": "fulu", "--gloas-epoch 2": "fulu", "--fulu-epoch 2": "electra",
+                              "--profile mainnet --start-slot 15000000": "gloas",
+                              "--profile mainnet --start-slot 15000000 --fork fulu": "fulu"}.items():
+            with SimulatedRun("forks") as run:
+                self.assertEqual(Chain(run, nodes=1, validators=8, preset=None, fork=None, options=options.split()).info["fork"], fork, options)
+
+    def test_clients_without_a_release_support_a_chain_that_starts_in_gloas(self) -> None:
+        for fork, options, expected in (("gloas", [], [True, True, False]), ("fulu", ["--gloas-epoch", 0], [False, False, False])):
+            with SimulatedRun("clients") as run:
+                chain = Chain(run, fork=fork, options=["--clients", "teku,grandine,teku/26.8.0", *options])
+                statuses = [http_json.request("POST", node + "/eth/v1/validator/proposer_preferences", [])[0] for node in chain.nodes]
+                self.assertEqual([status != 404 for status in statuses], expected, fork)
 
     def test_the_chain_is_the_same_on_every_day(self) -> None:
         self.assertEqual(self.head_on(20000), self.head_on(21000))
