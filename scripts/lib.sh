@@ -1,7 +1,7 @@
 # Shared by the scripts in this directory: installs dependencies on Debian 12, Debian 13 or Ubuntu 24.04, and builds the
 # project.
 # Functions: install_packages, install_linters, install_mkdocs, install_promtool, install_chromium, install_axe, install_grafana_types,
-# build PRESET [TARGET...]
+# install_specification, build PRESET [TARGET...]
 HOLDFAST_ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 # Debian 12's default Boost is too old, but it also packages a newer one.
@@ -100,6 +100,27 @@ install_grafana_types() {
     (cd "$folder" && python3 -m pip download --quiet --disable-pip-version-check --no-deps "grafana-foundation-sdk==1769699998!10.1.0" \
         && python3 -m zipfile -e grafana_foundation_sdk-*.whl . && rm grafana_foundation_sdk-*.whl) >"$folder.log" 2>&1 \
         || echo "cannot download Grafana's dashboard types; see $folder.log"
+}
+
+# create_newer_python FOLDER: a Python environment of version 3.12 to 3.14, from the system or else from conda-forge.
+create_newer_python() {
+    local python
+    for python in python3 python3.14 python3.13 python3.12; do
+        if $python -c 'import sys; sys.exit(not (3, 12) <= sys.version_info < (3, 15))' && $python -m venv "$1"; then return 0; fi
+        rm -rf "$1"
+    done
+    micromamba create --yes --quiet --prefix "$1" --override-channels --channel conda-forge python=3.12 pip
+}
+
+# Installs the executable consensus specification into build/specification. It imports ckzg, but does not require it.
+install_specification() {
+    local folder=$HOLDFAST_ROOT/build/specification packages=(eth-consensus-specs==1.7.0b4 ckzg==2.1.8)
+    if [ -x "$folder/bin/python" ] && grep -qsxF "${packages[*]}" "$folder/installed"; then return 0; fi
+    rm -rf "$folder"
+    mkdir -p "$HOLDFAST_ROOT/build"
+    { create_newer_python "$folder" && "$folder/bin/python" -m pip install --quiet --disable-pip-version-check "${packages[@]}" \
+        && echo "${packages[*]}" >"$folder/installed"; } >"$folder.log" 2>&1 \
+        || echo "cannot install the consensus specification, which needs Python 3.12 to 3.14 or micromamba; see $folder.log"
 }
 
 # Warns if even one compiler does not fit into memory. CMake limits the jobs, but its output goes to a log.

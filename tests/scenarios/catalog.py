@@ -126,6 +126,16 @@ def fuzz(figures: Figures) -> str:
             f"{sum(not target['ok'] for target in targets)} with a finding.")
 
 
+def specification(figures: Figures) -> str:
+    accepted = figures["accepted"]
+    kinds = sorted({kind for counts in accepted.values() for kind in counts})
+    rows = [(kind.capitalize(), *(counts.get(kind, "") for counts in accepted.values())) for kind in kinds]
+    return table(" | ".join(["Accepted messages", *(sender.title() for sender in accepted)]), rows) + (
+        f"\n\nIn {figures['slots']} slots, `eth-consensus-specs` {figures['version']} rejected {sum(figures['rejected'].values())} "
+        f"messages and ignored {sum(figures['ignored'].values())}. It detected {figures['domain_controls']} changes of a domain, and "
+        f"rejected {figures['wrong_signatures']} signatures in the run with a wrong fork version.")
+
+
 def signer_clients(figures: Figures) -> str:
     return table("Client | Attestations | Missed duties", [(run["client"], run["done"]["attestation"], run["missing"]) for run in figures["clients"]])
 
@@ -274,6 +284,7 @@ PROOFS = [
     Proof("quorum-mutations", SEEDS, command="scenarios --list tests/world/mutations/quorum.txt"),
     Proof("failover-mutations", SEEDS, command="scenarios --list tests/world/mutations/failover.txt"),
     Proof("models", sentence("{wrong} of {cases} searches had an unexpected result."), "--short", own_build="Spin's verifiers"),
+    Proof("specification", specification, title="The executable specification"),
     Proof("durability", sentence("{kills:,} kills and {approved:,} approvals; {losses} lost."), "--kills 200"),
     Proof("key-changes", sentence("{kills} kills interrupted {interrupted[import]} imports and {interrupted[delete]} deletions; {votes} "
                                   "attestations were checked."), "--kills 60"),
