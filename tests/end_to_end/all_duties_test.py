@@ -1,5 +1,5 @@
 """All that a validator does: each block, aggregate, sync committee message and contribution comes in time and is
-right; also across the fork to Gloas."""
+right; in Gloas, in Fulu, and across the fork."""
 from harness.rig import FEE_RECIPIENT, GLOAS_KINDS, KINDS, NO_DETECTION, TIMEOUT, AllDutiesTest
 
 
@@ -12,9 +12,14 @@ class AllDuties(AllDutiesTest):
         self.assertEqual(self.head_fee_recipient(), FEE_RECIPIENT)
 
 
-class Builders(AllDutiesTest):
+class AllDutiesInFulu(AllDuties):
+    fork = "fulu"
+
+
+class MevBoost(AllDutiesTest):
     """Every second block is a builder's."""
 
+    fork = "fulu"
     makes = ("teku", "lodestar", "prysm")
     sim_options = ("--builder-every", 2)
     primary_options = ("--fee-recipient", FEE_RECIPIENT, "--builder")
@@ -77,3 +82,7 @@ class TakenOver(AllDutiesTest):
         self.secondary.wait_for(lambda health: health["on_duty"], TIMEOUT, "to take over")
         first = self.next_slot()
         self.assert_all_done(range(first, first + 4), message="after the takeover,")
+
+
+class TakenOverInFulu(TakenOver):
+    fork = "fulu"

@@ -33,7 +33,7 @@ class CatchUp(RigTest):
     def test_a_standby_only_decides_and_prepares(self):
         def requests():
             return [sum(self.chain.requests(path)) for path in
-                    ("/eth/v2/beacon/pool/attestations", "/eth/v1/beacon/pool/sync_committees", "/eth/v3/validator/blocks/{}",
+                    ("/eth/v2/beacon/pool/attestations", "/eth/v1/beacon/pool/sync_committees", "/eth/v4/validator/blocks/{}",
                      "/eth/v2/validator/aggregate_and_proofs", "/eth/v1/validator/prepare_beacon_proposer",
                      "/eth/v1/validator/beacon_committee_subscriptions")]
 
@@ -83,4 +83,4 @@ class CatchUp(RigTest):
     def test_a_block_of_the_predecessor_is_not_missed(self):
         self.take_over(6, 0.08)
         self.assert_included([6])
-        self.assertEqual(self.chain.requests("/eth/v3/validator/blocks/{}"), [1, 1, 1])
+        self.assertEqual(self.chain.requests("/eth/v4/validator/blocks/{}"), [1, 1, 1])

@@ -85,6 +85,7 @@ class Checks(RigTest):
 
 
 class PrysmWithBuilder(RigTest):
+    fork = "fulu"  # MEV-Boost
     makes = ("prysm",)
     sim_options = ("--builder-every", "1")
 

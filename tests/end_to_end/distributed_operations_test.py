@@ -19,6 +19,7 @@ OVERRIDES = "builder_registrations_overrides.json"
 
 
 class DistributedOperationsTest(RigTest):
+    fork = "fulu"  # the changes are read from the builder registrations
     nodes = 4
     validators = 32
     proposals_of_ours = 1

@@ -8,6 +8,7 @@ from harness.rig import FEE_RECIPIENT, TIMEOUT, AllDutiesTest
 
 
 class Distributed(AllDutiesTest):
+    fork = "fulu"  # Charon lacks Gloas
     nodes = 1
     validators = 16
     members = 1  # shared by three instances with different keys, which are all on duty at once

@@ -6,7 +6,7 @@ SLOTS, HEALING_SLOTS = 4, 3  # with and after each fault
 FAULTS = {"latency_ms": 300, "error_percent": 50, "lag_ms": 600, "late_events_ms": 700} | dict.fromkeys((
     "hang", "down", "garbage", "wrong_head", "wrong_checkpoints", "stale_head", "freeze_first", "drop_accepted", "no_events",
     "duplicate_events", "optimistic", "foreign_genesis", "foreign_payee", "wrong_block", "half_aggregates", "old", "json_only"), True)
-GLOAS_FAULTS = dict.fromkeys(("hang", "garbage", "wrong_head", "stale_head", "old", "json_only", "foreign_payee", "wrong_payload"), True)
+GLOAS_FAULTS = FAULTS | {"wrong_payload": True}
 NEED_A_RESTART = {"old", "json_only"}  # these stand for another release of the node
 
 
@@ -30,6 +30,7 @@ class FaultyNode(AllDutiesTest):
 
 
 class BeforeGloas(FaultyNode):
+    fork = "fulu"
     makes = ("lighthouse", "grandine", "prysm")
     sim_options = ("--builder-every", 4)
 
@@ -39,7 +40,7 @@ class BeforeGloas(FaultyNode):
 
 class Gloas(FaultyNode):
     makes = ()
-    sim_options = ("--builder-every", 4, "--gloas-epoch", 1)
+    sim_options = ("--builder-every", 4)
 
     def test_each_fault_on_one_node(self):
         self.assert_each_is_harmless(GLOAS_FAULTS, KINDS | GLOAS_KINDS)

@@ -4,7 +4,7 @@ import pathlib
 from collections.abc import Iterable, Sequence
 
 from harness import clock, http_json
-from harness.cluster import Instance, Primary
+from harness.cluster import Instance, Primary, fee_recipient_of
 from harness.rig import FINALIZING, NO_DETECTION, RigTest, check_of
 from harness.shares import FEE_RECIPIENT as OLD
 from harness.shares import start_nodes
@@ -15,6 +15,7 @@ SLOW_PREPARATION = {"prepare_beacon_proposer": 12000}
 
 
 class FeeTest(RigTest):
+    fork = "fulu"  # the tests of Gloas schedule that fork
     makes = ("prysm",)
     proposals_of_ours = 1
 
@@ -25,8 +26,7 @@ class FeeTest(RigTest):
             slot = self.chain.time.slot() + 1
             self.chain.time.wait_slot(slot, 0.7)
             block = http_json.get_or_none(f"{self.chain.nodes[0]}/eth/v2/beacon/blocks/{slot}")
-            body = block and block["data"]["message"]["body"]
-            found.append(body and (body.get("execution_payload") or body["signed_execution_payload_bid"]["message"])["fee_recipient"])
+            found.append(block and fee_recipient_of(block["data"]["message"]["body"]))
         return found
 
     def assert_change_completes(self, paid: list[str | None], instances: Iterable[Instance]) -> None:

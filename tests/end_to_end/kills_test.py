@@ -4,13 +4,13 @@ from harness.rig import FEE_RECIPIENT, TIMEOUT, RigTest
 from harness.slot_book import SlotBook
 from harness.slot_range import judge
 
-DEADLINE = 1 / 3  # of the slot: when attestations are made without its block
-
 
 class Kills(RigTest):
     slot_ms = 4000
     block_at = 1 / 6
     validators = 32
+    # Fractions of the slot: when attestations are made without its block, and when aggregates are made.
+    deadline, aggregates_at = 1 / 4, 1 / 2
     primary_options = ("--fee-recipient", FEE_RECIPIENT)
 
     def start_instances(self):
@@ -67,7 +67,7 @@ class OthersPropose(Kills):
         for ms in (-2, 2, 6):
             slots.append(self.coming_slot())
             self.chain.command(late=slots[-1], ms=round(0.45 * self.slot_ms))
-            self.kill_at(slots[-1], DEADLINE, ms)
+            self.kill_at(slots[-1], self.deadline, ms)
         self.assert_nothing_missed(slots)
 
     def test_during_a_planned_handover(self):
@@ -80,7 +80,7 @@ class WePropose(Kills):
     proposals_of_ours = 1
 
     def test_while_blocks_and_aggregates_are_made(self):
-        for fraction, ms in ((0, 2), (0, 100), (0, 300), (0.5, 0), (2 / 3, 2), (0.99, 0)):
+        for fraction, ms in ((0, 2), (0, 100), (0, 300), (0.4, 0), (self.aggregates_at, 2), (0.99, 0)):
             self.kill_at(self.coming_slot(), fraction, ms)
         self.assert_nothing_missed()
 
@@ -93,3 +93,8 @@ class WePropose(Kills):
             self.pair.hand_over(to, to if number % 4 < 2 else self.pair.other(to))
             self.assertGreater(int(to.health()["generation"]), before)
         self.assert_nothing_missed()
+
+
+class WeProposeInFulu(WePropose):
+    fork = "fulu"
+    deadline, aggregates_at = 1 / 3, 2 / 3

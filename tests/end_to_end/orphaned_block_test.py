@@ -12,6 +12,7 @@ class OrphanedBlock(RigTest):
     nodes = 1
     members = 1
     quorum = 1
+    fork = "fulu"  # this release lacks Gloas
     makes = ("lighthouse/8.0.1",)
     proposals_of_ours = OURS_EVERY
 

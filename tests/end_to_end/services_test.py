@@ -98,6 +98,7 @@ class EndOfMevBoost(SmallRig):
 
 class GnosisGasLimit(SmallRig):
     preset = "gnosis"
+    fork = "fulu"  # registrations end with Gloas
     sim_options = (*FINALIZING, "--genesis-fork-version", "0x00000064")
 
     def test_registrations(self) -> None:

@@ -29,7 +29,7 @@ class TwoSigners(RigTest):
 
     def start_instances(self):
         spec = http_json.get(self.chain.nodes[0] + "/eth/v1/config/spec")["data"]
-        self.client = Client(spec["FULU_FORK_VERSION"], self.chain.info["genesis_validators_root"])
+        self.client = Client(spec["GLOAS_FORK_VERSION"], self.chain.info["genesis_validators_root"])
         self.versions = fork_versions(self.chain)
         self.first, self.second = (Signer(self.run_, name, self.keystores, self.cluster.file, "--fork-versions", self.versions).start()
                                    for name in ("first", "second"))

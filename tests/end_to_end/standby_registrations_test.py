@@ -13,6 +13,7 @@ OPTIONS = ("--builder", "--fee-recipient", "0x" + "22" * 20)
 
 
 class StandbyRegistrations(RigTest):
+    fork = "fulu"  # registrations end with Gloas
     nodes = 2
     makes = ("lighthouse",)
     validators = 4

@@ -97,10 +97,15 @@ class Duties:
         return {"expected": self.expected, "accepted": self.accepted, "right": self.right, "last_ms": self.last_ms}
 
 
-class Chain:
-    """holdfast-sim and its admin interface."""
+def fee_recipient_of(body: dict) -> str:
+    """Whom a block pays, given its body in JSON. From Gloas on, the bid names the address."""
+    return (body.get("execution_payload") or body["signed_execution_payload_bid"]["message"])["fee_recipient"]
 
-    def __init__(self, run, *, nodes=3, validators=64, preset="minimal", slot_ms=2000, fork="fulu", genesis_delay_ms=6000,
+
+class Chain:
+    """holdfast-sim and its admin interface. Without `fork`, the chain starts in Gloas, or before the fork that `options` schedule."""
+
+    def __init__(self, run, *, nodes=3, validators=64, preset="minimal", slot_ms=2000, fork=None, genesis_delay_ms=6000,
                  keystores=None, keys=None, options=()):
         argv = [program("holdfast-sim"), "--nodes", nodes, "--base-port", 0, "--admin-port", 0, "--validators", validators,
                 "--slot-ms", slot_ms, "--genesis-delay-ms", genesis_delay_ms]

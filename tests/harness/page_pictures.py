@@ -144,7 +144,7 @@ def _other_programs(album: Album, run: Run, chain: Chain, cluster: Cluster, keys
     own = Cluster(run, 4, 3, chain.time, chain.info["genesis_validators_root"], "shared", "signers").start()
     away = shutil.copytree(keystores, run.path("signer-keystores"))  # a key directory is bound to one protector cluster
     signer = Signer(run, "signer", away, own.file, "--fork-versions", fork_versions(chain)).start()
-    client = Client(http_json.get(chain.nodes[0] + "/eth/v1/config/spec")["data"]["FULU_FORK_VERSION"], chain.info["genesis_validators_root"])
+    client = Client(http_json.get(chain.nodes[0] + "/eth/v1/config/spec")["data"]["GLOAS_FORK_VERSION"], chain.info["genesis_validators_root"])
     key = json.loads(signer.ask("GET", "/api/v1/eth2/publicKeys")[1])[0]
     slot = chain.time.slot()
     for block in ("aa", "bb"):  # the second one is refused

@@ -31,19 +31,20 @@ def probe(node: str, other: str, rejected_slot: int, slot: int, publish: bool) -
         "subscription": (VALIDATOR + "/beacon_committee_subscriptions", [
             {"validator_index": "0", "committee_index": "0", "committees_at_slot": "1", "slot": str(slot + 1), "is_aggregator": False}]),
     }
+    gloas = http_json.get(f"{other}/eth/v2/beacon/blocks/{descendant}")["version"] == "gloas"
     for name, root in (("rejected block", rejected), ("descendant", descendant)):
         requests[name] = f"/eth/v2/beacon/blocks/{root}", None
         requests[name + " header"] = f"{BEACON}/headers/{root}", None
         if publish:
             block = http_json.get(f"{other}/eth/v2/beacon/blocks/{root}")["data"]
-            requests["publish " + name] = "/eth/v2/beacon/blocks", {"signed_block": block, "kzg_proofs": [], "blobs": []}
-    return {name: send(node + path, body) for name, (path, body) in requests.items()}
+            requests["publish " + name] = "/eth/v2/beacon/blocks", block if gloas else {"signed_block": block, "kzg_proofs": [], "blobs": []}
+    return {name: send(node + path, body, "gloas" if gloas else "fulu") for name, (path, body) in requests.items()}
 
 
-def send(url: str, body: Any) -> tuple[int, str]:
+def send(url: str, body: Any, version: str = "fulu") -> tuple[int, str]:
     """The status is 0 without a response."""
     try:
-        status, text = http_json.request("GET" if body is None else "POST", url, body, 3, {"Eth-Consensus-Version": "fulu"})
+        status, text = http_json.request("GET" if body is None else "POST", url, body, 3, {"Eth-Consensus-Version": version})
     except http_json.HttpError as error:
         return 0, error.text
     return status, text

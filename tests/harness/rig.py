@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 
 from . import http_json
-from .cluster import Chain, Cluster, Instance, Primary, Score
+from .cluster import Chain, Cluster, Instance, Primary, Score, fee_recipient_of
 from .pair import Pair
 from .processes import Run, SimulatedRun, program, run_program
 
@@ -20,7 +20,8 @@ NO_DETECTION = ("--doppelganger-detection", "off")
 # Options of a chain that finalizes without our validators. Otherwise a bound of missing history locks them out for good.
 FINALIZING = ("--others", 128)
 KINDS = frozenset({"proposal", "aggregation", "sync_message", "sync_contribution"})
-GLOAS_KINDS = frozenset({"envelope", "payload_attestation", "preferences"})
+PAYLOAD_KINDS = frozenset({"envelope", "payload_attestation"})
+GLOAS_KINDS = PAYLOAD_KINDS | {"preferences"}
 
 
 def check_of(health: dict[str, Any], name: str) -> dict[str, Any]:
@@ -37,8 +38,8 @@ class Rig:
     """The attributes are settings: a test overrides them in its class, and a benchmark passes them to start_rig()."""
 
     preset = "minimal"
-    fork = "fulu"  # at genesis
-    mainnet_slot: int | None = None  # the first slot on the simulator's mainnet profile, which replaces `preset` and `fork`
+    fork: str | None = None  # at the start; None: Gloas, or the fork before one that `sim_options` schedule
+    mainnet_slot: int | None = None  # the first slot on the simulator's mainnet profile, which replaces `preset`
     slot_ms = SLOT_MS
     block_at: float | None = 1 / 8  # when a block arrives, as a fraction of its slot; None: the simulator's default
     genesis_delay_ms = 8000
@@ -70,7 +71,7 @@ class Rig:
         options += ["--profile", "mainnet", "--start-slot", self.mainnet_slot, "--json"] if mainnet else []
         self.chain = Chain(run, nodes=self.nodes, validators=self.validators, slot_ms=self.slot_ms,
                            keystores=self.keystores if self.writes_keys else None, genesis_delay_ms=self.genesis_delay_ms,
-                           preset=None if mainnet else self.preset, fork=None if mainnet else self.fork, options=options)
+                           preset=None if mainnet else self.preset, fork=self.fork, options=options)
         if self.members:
             self.cluster = self.make_cluster("cluster", self.members, self.quorum, self.mode, "p").start()
             self.protectors = self.cluster.members
@@ -174,7 +175,7 @@ class RigTest(RunTest, Rig):
     def head_fee_recipient(self) -> str | None:
         """None before the first block."""
         block = http_json.get_or_none(self.chain.nodes[0] + "/eth/v2/beacon/blocks/head")
-        return block["data"]["message"]["body"]["execution_payload"]["fee_recipient"] if block else None
+        return fee_recipient_of(block["data"]["message"]["body"]) if block else None
 
     def assert_all_right(self, slots: Iterable[int], message: str = "", by: Instance | None = None) -> None:
         """Every attestation of these slots is in the chain with the right source, target and head. A failure shows the log of `by`,

@@ -29,8 +29,10 @@ def hold_of(instance: Instance) -> str:
 
 
 class SplitPair:
+    """For comparisons with release 0.4.0, and therefore on Fulu."""
+
     def __init__(self, run: Run, slot_ms: int = 12000, validators: int = 32) -> None:
-        rig = start_rig(run, preset="mainnet", slot_ms=slot_ms, nodes=2, validators=validators, members=3, quorum=2,
+        rig = start_rig(run, fork="fulu", preset="mainnet", slot_ms=slot_ms, nodes=2, validators=validators, members=3, quorum=2,
                         sim_options=("--others", 3200, "--start-slot", START - 4))
         self.chain = rig.chain
         options = {}

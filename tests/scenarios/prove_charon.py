@@ -45,7 +45,8 @@ def holdfast(*words: object) -> str:
 class Move:
     def __init__(self, run: Run, options: argparse.Namespace) -> None:
         self._run = run
-        self._rig = start_rig(run, nodes=NODES, validators=VALIDATORS, preset="mainnet", slot_ms=options.slot_ms, block_at=None, members=0,
+        # Charon lacks Gloas.
+        self._rig = start_rig(run, fork="fulu", nodes=NODES, validators=VALIDATORS, preset="mainnet", slot_ms=options.slot_ms, block_at=None, members=0,
                               genesis_delay_ms=20000, proposals_of_ours=BLOCK_EVERY, sim_options=["--attest-rest", f"{OURS}:{VALIDATORS - OURS}"])
         self._chain = self._rig.chain
         self._charon = CharonCluster(run, self._chain, options.charon, self._rig.keystores, mock_clients=False)

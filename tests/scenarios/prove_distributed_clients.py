@@ -63,7 +63,8 @@ class Node:
 class Scenario:
     def __init__(self, run: Run, name: str, options: argparse.Namespace) -> None:
         self._name, self._options = name, options
-        rig = start_rig(run, nodes=NODES, validators=options.validators, slot_ms=options.slot_ms, block_at=1 / 10, genesis_delay_ms=30000,
+        # The releases of the third-party clients lack Gloas.
+        rig = start_rig(run, fork="fulu", nodes=NODES, validators=options.validators, slot_ms=options.slot_ms, block_at=1 / 10, genesis_delay_ms=30000,
                         proposals_of_ours=1, members=0)
         self.chain = rig.chain
         folder = deal(run, self.chain, rig.keystores, NODES)

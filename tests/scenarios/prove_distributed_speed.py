@@ -76,7 +76,8 @@ class Measurement:
     def __init__(self, run: Run, options: argparse.Namespace) -> None:
         self._options = options
         each = options.validators
-        rig = start_rig(run, nodes=NODES, validators=2 * each + OTHERS, preset="mainnet", slot_ms=SLOT_MS, block_at=None, members=0,
+        # Charon lacks Gloas.
+        rig = start_rig(run, fork="fulu", nodes=NODES, validators=2 * each + OTHERS, preset="mainnet", slot_ms=SLOT_MS, block_at=None, members=0,
                         genesis_delay_ms=60000,
                         sim_options=["--keys", f"0:{2 * each}", "--score", f"0:{2 * each}", "--attest-rest", f"{2 * each}:{OTHERS}"])
         self._chain, keystores = rig.chain, rig.keystores

@@ -15,6 +15,7 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
+from harness.baseline import fork_of_older_release
 from harness.cluster import Instance, primary_argv
 from harness.pair import Secondary
 from harness.processes import ProcessError, Run, program, run_program, wait_until
@@ -43,7 +44,7 @@ class MixedPair:
         self.name = name
         self.seconds: dict[str, float] = {}  # by step
         rig = start_rig(run, validators=16, slot_ms=SLOT_S * 1000, nodes=2, members=3, quorum=2,
-                        sim_options=FINALIZING)
+                        fork=fork_of_older_release(), sim_options=FINALIZING)
         self.chain = rig.chain
         self.primary = Instance(run, "primary", lambda *listeners: primary_argv(self.chain.nodes[:1], rig.keystores, rig.cluster.file, *listeners))
         wait = f"{FAILBACK_SLOTS * SLOT_S}s"

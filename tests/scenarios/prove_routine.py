@@ -17,6 +17,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from harness import http_json
+from harness.cluster import fee_recipient_of
 from harness.debian import Machine
 from harness.package_pair import FEE_RECIPIENT, SECONDARY
 from harness.package_rig import DATABASE, PROTECTOR
@@ -125,7 +126,7 @@ class Routine(Proof):
         def recipient() -> str:
             self._rig.book.sleep_to_slot(self._rig.chain.time.slot() + 1, 0.7)
             block = http_json.get(self._rig.chain.nodes[0] + "/eth/v2/beacon/blocks/head")["data"]["message"]
-            return str(block["body"]["execution_payload"]["fee_recipient"])
+            return fee_recipient_of(block["body"])
 
         recipients = [recipient() for _ in range(self._rig.chain.time.slots_per_epoch + 2)][2:]
         self._expect(NEW_RECIPIENT in recipients and FEE_RECIPIENT not in recipients, f"the blocks paid {recipients}")

@@ -97,7 +97,8 @@ def empty_genesis_state(genesis_time: int, validators_root: str) -> bytes:
 class BalancedSigners:
     def __init__(self, run: Run, options: argparse.Namespace) -> None:
         self._run = run
-        rig = start_rig(run, nodes=1, validators=options.validators, slot_ms=options.slot_ms, block_at=None, genesis_delay_ms=15000,
+        # The releases of the third-party clients lack Gloas.
+        rig = start_rig(run, fork="fulu", nodes=1, validators=options.validators, slot_ms=options.slot_ms, block_at=None, genesis_delay_ms=15000,
                         proposals_of_ours=1, mode="shared")
         self.chain, self.cluster = rig.chain, rig.cluster
         spec = http_json.get(self.chain.nodes[0] + "/eth/v1/config/spec")["data"]

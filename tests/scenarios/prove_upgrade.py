@@ -26,7 +26,8 @@ from typing import Any
 
 from cli.setup.alarm_services import AlarmService
 from harness import http_json
-from harness.cluster import Chain
+from harness.baseline import fork_of_older_release
+from harness.cluster import Chain, fee_recipient_of
 from harness.processes import (
     Process,
     ProcessError,
@@ -112,7 +113,7 @@ class Judge:
         default = NEW_DEFAULT_RECIPIENT if self._defaults_changed else FEE_RECIPIENT
         expected = ADDED_RECIPIENT if proposer in ADDED else OWN_RECIPIENT if proposer in WITH_OWN_SETTING else default
         self.expected_recipients[slot] = expected
-        if (paid := body["execution_payload"]["fee_recipient"]) != expected:
+        if (paid := fee_recipient_of(body)) != expected:
             self.problems.append(f"slot {slot}: validator {proposer} paid {paid} instead of {expected}")
         if self._defaults_changed and bytes.fromhex(body["graffiti"][2:]).rstrip(b"\0") != GRAFFITI.encode():
             self.problems.append(f"slot {slot}: validator {proposer} used the graffiti {body['graffiti']}")
@@ -154,7 +155,7 @@ class Upgrade:
     def __init__(self, run: Run, machines: dict[str, Machine], options: argparse.Namespace) -> None:
         self._run, self._machines, self._options = run, machines, options
         rig = start_rig(run, validators=VALIDATORS, slot_ms=options.slot_ms, block_at=1 / 6, genesis_delay_ms=GENESIS_DELAY_MS,
-                        members=0, nodes=4, proposals_of_ours=1, sim_options=["--score", f"0:{HALTED}", *FINALIZING])
+                        fork=fork_of_older_release(), members=0, nodes=4, proposals_of_ours=1, sim_options=["--score", f"0:{HALTED}", *FINALIZING])
         self._chain, self._keystores = rig.chain, pathlib.Path(rig.keystores)
         self._keys = self._chain.public_keys()
         self._added = pathlib.Path(run.path("added"))

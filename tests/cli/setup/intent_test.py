@@ -7,6 +7,7 @@ import random
 import signal
 
 from harness import clock, http_json
+from harness.cluster import fee_recipient_of
 from installed_pair import BOTH, PairTest
 from intent import Intent, can_decrypt
 from machine import FEE_RECIPIENT
@@ -121,7 +122,7 @@ class DrawnOperations(PairTest):
         if block and (index := int(block["data"]["message"]["proposer_index"])) < self.validators:
             key = self.all_keys[index]
             self.assertIn(key, self.intent.signers(), self.done)
-            self.assertEqual(block["data"]["message"]["body"]["execution_payload"]["fee_recipient"], self.intent.value(key, "fee_recipient"), self.done)
+            self.assertEqual(fee_recipient_of(block["data"]["message"]["body"]), self.intent.value(key, "fee_recipient"), self.done)
             self.blocks += 1
         return signers
 

@@ -193,6 +193,7 @@ class Restarts(NotifiedPair):
 
 class Standby(NotifiedPair):
     slot_ms = 3000
+    fork = "fulu"  # MEV-Boost
     sim_options = ("--others", 128, "--clients", "lighthouse,lighthouse", "--builder-every", 1)
 
     def enable_notifications(self, name: str) -> None:
