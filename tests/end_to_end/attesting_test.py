@@ -38,7 +38,7 @@ class Attesting(RigTest):
         self.chain.command(skip=2)
         self.chain.time.wait_slot(2, 0.1)
         self.assertEqual(self.primary.process.stop(), 0)
-        self.assertRegex(self.primary.process.log(), r"slot 2 \(epoch 0\): 2 of 2 attested.* decided \+400\d ms")
+        self.assertRegex(self.primary.process.log(), r"slot 2 \(epoch 0\): 2 of 2 attested.* decided \+300\d ms")
         self.assert_all_right([2])
         self.assertEqual(self.chain.accepted(3), 0)
 
@@ -90,8 +90,9 @@ class Attesting(RigTest):
 
     def test_after_a_reorg_the_slot_waits_for_the_new_duties(self):
         self.faults_at(8, 0.9, path_latency_ms={"duties/attester": 300})
-        self.chain.command(reorg=17, depth=11)
-        self.assert_all_right([17, 18])
+        self.chain.command(reorg=16, depth=10)  # in a later slot, a validator may already have attested in this epoch
+        self.assert_all_right([16, 17])
+        self.assertIn("Attester duties of epoch 2: 16 of 16 validators (refetched)", self.primary.process.log())
 
     def test_after_a_reorg_outdated_duties_are_not_signed(self):
         self.faults_at(16, 0.9, path_latency_ms={"duties/attester": 60000})

@@ -54,7 +54,7 @@ class FeeChange(RigTest):
         self.start(outbound_only=(2, 3))
         self.peers[2].instance.process.stop()
         self.combine(3, self.sign(NEW, clock.now()))
-        self.wait_slots(3)
+        self.wait_slots(2 * self.chain.time.slots_per_epoch + 1)  # proposer preferences cannot be replaced
         self.assertEqual(self.head_fee_recipient(), NEW)
         self.peers[2].instance.start().wait_ready()
         self.wait_slots(3)

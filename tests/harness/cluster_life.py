@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from . import clock, http_json
-from .cluster import Chain, Cluster, Instance, primary_argv
+from .cluster import Chain, Cluster, Instance, fee_recipient_of, primary_argv
 from .pair import ARMED, ON_DUTY, STANDBY, secondary_argv, times_for
 from .processes import (
     Process,
@@ -122,7 +122,8 @@ class ClusterLife:
     def __init__(self, run: Run, slot_ms: int, scheme: str, older_bin: str | None = None, say: Callable[[str], None] = lambda _: None) -> None:
         self.run, self._scheme, self._older_bin, self._say = run, scheme, older_bin, say
         self.current_bin = os.path.dirname(program("holdfast")) if older_bin else None
-        self.chain = Chain(run, nodes=NODES, validators=64, slot_ms=slot_ms, options=[
+        # The older release predates the final form of Gloas.
+        self.chain = Chain(run, nodes=NODES, validators=64, slot_ms=slot_ms, fork="fulu" if older_bin else None, options=[
             "--attest-rest", f"{ALL_KEYS}:{64 - ALL_KEYS}", "--block-ms", slot_ms // 10, "--proposals-of-ours", 2, "--builder-every", 8,
             "--genesis-fork-version", "0x10000910"])
         self.timeout = 40 * slot_ms / 1000
@@ -309,7 +310,7 @@ class ClusterLife:
             block = http_json.get_or_none(f"{self.chain.nodes[0]}/eth/v2/beacon/blocks/{slot}")
             if block and slot % 2 == 0 and slot % 8:
                 message = block["data"]["message"]
-                paid = message["body"]["execution_payload"]["fee_recipient"]
+                paid = fee_recipient_of(message["body"])
                 require(paid == addresses[int(message["proposer_index"])], f"the block of slot {slot} pays {paid}")
                 checked += 1
         require(checked, "no block showed its fee recipient")
@@ -322,7 +323,8 @@ class ClusterLife:
         self._book.sleep_to_slot(self.chain.time.slot() // 2 * 2 + 2, 0.6)
         for folder in (folder for node in self.nodes for folder in node.folders):
             shutil.copy(self.run.path("overrides.json"), os.path.join(folder, "builder_registrations_overrides.json"))
-        self._pass_slots(2)
+        # From Gloas on, the proposer preferences of this and the next epoch cannot be replaced.
+        self._pass_slots(2 * self.chain.time.slots_per_epoch if self.chain.info["fork"] == "gloas" else 2)
         self._expect_fee_recipients(dict.fromkeys(range(ALL_KEYS), CHANGED_FEE))
         self._step("changed the fee recipient")
 
