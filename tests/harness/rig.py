@@ -178,16 +178,21 @@ class RigTest(RunTest, Rig):
         return fee_recipient_of(block["data"]["message"]["body"]) if block else None
 
     def assert_all_right(self, slots: Iterable[int], message: str = "", by: Instance | None = None) -> None:
-        """Every attestation of these slots is in the chain with the right source, target and head. A failure shows the log of `by`,
-        or else of the primary."""
+        """Every attestation of these slots is in the chain with the right source, target and head. From Gloas on, so is every
+        payload attestation, and the payload of each of our blocks. A failure shows the log of `by`, or else of the primary."""
         for slot in slots:  # in order, because the chain forgets the slots of older epochs
             total = self.after(slot)
             self.assertGreater(total.due, 0)
-            if not total.perfect():
-                self.fail(f"{message} slot {slot}: {total.figures()}\n{self.chain.missed(slot)}\n{(by or self.primary).process.last_lines(20)}")
+            wrong = {kind: duties for kind, duties in self.chain.kinds([slot]).items() if kind in PAYLOAD_KINDS and not duties.perfect()}
+            if wrong or not total.perfect():
+                self.fail(f"{message} slot {slot}: {total.figures()} {wrong or ''}\n{self.chain.missed(slot)}\n"
+                          + (by or self.primary).process.last_lines(20))
 
-    def assert_all_done(self, slots: Sequence[int], kinds: Iterable[str] = KINDS, message: str = "") -> None:
-        """Every duty of these slots was performed correctly, and each of `kinds` was due at least once."""
+    def assert_all_done(self, slots: Sequence[int], kinds: Iterable[str] | None = None, message: str = "") -> None:
+        """Every duty of these slots was performed correctly, and each of `kinds` was due at least once. The default is all kinds
+        of the fork in which the chain started."""
+        if kinds is None:
+            kinds = KINDS | GLOAS_KINDS if self.chain.info["fork"] == "gloas" else KINDS
         self.chain.time.wait_slot(slots[-1] + SETTLE_SLOTS, 0.1)
         found = self.chain.kinds(slots)
         lacking = [f"no {kind} was due" for kind in sorted(set(kinds) - found.keys())]

@@ -21,7 +21,7 @@ from harness.proof import conclude
 from harness.rig import FEE_RECIPIENT, NO_DETECTION, start_rig
 
 # What the chain must have judged beside attestations, and how long it may take over it.
-KINDS = frozenset({"aggregation", "proposal", "sync_message", "sync_contribution"})
+KINDS = frozenset({"aggregation", "proposal", "envelope", "payload_attestation", "sync_message", "sync_contribution"})
 VERDICT_TIMEOUT = 60
 # On a chain with many others every so many slots a block is ours.
 SHARE_OF_BLOCKS = 8
