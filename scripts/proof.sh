@@ -76,7 +76,7 @@ prove() {
     # shellcheck disable=SC2086
     {
         if [ -z "${HOLDFAST_BIN:-}" ] || [ -n "$packages" ]; then install_packages $packages; fi
-        if [ -n "$baseline" ]; then build_older_release 8e54cabd $baseline; fi
+        if [ -n "$baseline" ]; then build_older_release cd8e1f75 $baseline; fi
         for tool in $tools; do "$tool"; done
         if [ -z "${HOLDFAST_BIN:-}" ]; then
             build release $targets

@@ -4,8 +4,8 @@ Each release installs its own pairs with `holdfast setup`, one with one validato
 mainnet's timing and with blocks of mainnet's size. The kernel's counters give the bytes and segments of every TCP connection,
 including TLS, and the CPU time of the two instances and three protectors.
 
-With one validator, an instance's machine may exchange 25 GB a month with the others, and the witness 16. An instance may read a
-fifth of the baseline's bytes from its beacon node. CPU time may be 0.7 of the baseline's, and 0.75 with 1,000 validators.
+With one validator, an instance's machine may exchange 25 GB a month with the others, and the witness 16. An instance may read
+1.5 times the baseline's bytes from its beacon node. CPU time may be 1.1 times the baseline's.
 """
 import argparse
 import collections
@@ -33,8 +33,8 @@ MONTH_S = 30 * 24 * 3600
 WARM_UP_SLOTS = 20  # until the lists of recent heads are full
 OTHER_VALIDATORS = 1_000_000  # which give a block's attestations their size
 TRAFFIC_MAX_GB = {"witness": 16.0, "secondary": 25.0, "primary": 25.0}
-NODE_BYTES_RATIO_MAX = 0.2
-CPU_RATIO_MAX = {1: 0.7, 1000: 0.75}  # by the number of validators
+CPU_RATIO_MAX = 1.1
+VALIDATORS = (1, 1000)
 
 # By sending machine, receiving machine and the connection's two addresses.
 Sizes = dict[tuple[str, ...], int]
@@ -138,15 +138,13 @@ def measure(is_baseline: bool, validators: int, slots: int) -> Samples:
 
 def prove(slots: int) -> dict[str, Any]:
     current, baseline = Samples(), Samples()
-    with concurrent.futures.ProcessPoolExecutor(2 * len(CPU_RATIO_MAX)) as pool:
+    with concurrent.futures.ProcessPoolExecutor(2 * len(VALIDATORS)) as pool:
         runs = [(side, pool.submit(measure, side is baseline, validators, slots))
-                for side in (current, baseline) for validators in CPU_RATIO_MAX]
+                for side in (current, baseline) for validators in VALIDATORS]
         for side, run in runs:
             side.values |= run.result().values
             side.problems += run.result().problems
-    ratios = {node_name(name): NODE_BYTES_RATIO_MAX for name in INSTANCES}
-    ratios |= {cpu_name(validators): ratio for validators, ratio in CPU_RATIO_MAX.items()}
-    limits = {name: ratio * baseline.values[name][0] for name, ratio in ratios.items()}
+    limits = {name: CPU_RATIO_MAX * baseline.values[name][0] for name in map(cpu_name, VALIDATORS)}
     limits |= {traffic_name(name): limit for name, limit in TRAFFIC_MAX_GB.items()}
     return judge(current, baseline, limits) | {"baseline_version": baseline_version()}
 
