@@ -1,11 +1,12 @@
 """Runs Holdfast on a simulated chain: 3 beacon nodes, 4 protectors with a quorum of 3, a primary with 64 validators, and a
-secondary on standby. These validators propose every block, and the chain verifies all their messages.
+secondary on standby. The chain runs Gloas. These validators propose every block, and the chain verifies all their messages.
 
 After the first epoch, one protector and one beacon node are killed. Four slots later the primary is killed too, and the
 secondary takes over.
 
-Exits 0 only if the chain included every attestation with the correct source, target and head, accepted every block, aggregate,
-sync committee message and contribution, and saw nothing slashable. Killing the primary may cost the one block it interrupts.
+Exits 0 only if the chain included every attestation with the correct source, target and head, found every block, payload,
+payload attestation, aggregate, sync committee message and contribution correct, and saw nothing slashable. Killing the primary may
+cost the one block or payload that it interrupts.
 """
 import argparse
 import json
@@ -17,7 +18,7 @@ from .demo_view import DemoView
 from .http_json import HttpError
 from .pair import ON_DUTY, Pair, first_move
 from .processes import ProcessError, Run
-from .rig import FEE_RECIPIENT
+from .rig import FEE_RECIPIENT, GLOAS_KINDS, KINDS
 from .screen import Screen
 
 NODES, PROTECTORS, QUORUM, VALIDATORS = 3, 4, 3, 64
@@ -32,14 +33,16 @@ def arguments():
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--epochs", type=int, default=3, help="number of epochs to run and score (default 3)")
     parser.add_argument("--slot-ms", type=int, default=2000, help="length of a slot in milliseconds (default 2000)")
-    parser.add_argument("--fork", choices=["electra", "fulu"], default="fulu")
-    parser.add_argument("--gloas-epoch", type=int, metavar="N", help="epoch of the Gloas fork (default never)")
+    parser.add_argument("--fork", choices=["electra", "fulu", "gloas"], help="the fork at genesis (default gloas)")
+    parser.add_argument("--gloas-epoch", type=int, metavar="N", help="start in Fulu, and fork to Gloas at this epoch")
     parser.add_argument("--no-kill", action="store_true", help="do not kill any process")
     parser.add_argument("--json", action="store_true", help="print only the final score, as one JSON line")
     parser.add_argument("--keep-logs", action="store_true", help="keep the programs' logs")
     options = parser.parse_args()
     if options.epochs < 1 or options.slot_ms < 500:
         parser.error("--epochs must be at least 1, --slot-ms at least 500")
+    if options.gloas_epoch is not None and options.fork not in (None, "fulu"):
+        parser.error("--gloas-epoch starts in Fulu; leave out --fork")
     return options
 
 
@@ -51,9 +54,9 @@ class Demo:
         self._view = view
         keystores = run.path("keystores")
         view.say(f"starting a chain with {NODES} beacon nodes and {VALIDATORS} validators")
+        crossing = [] if options.gloas_epoch is None else ["--gloas-epoch", options.gloas_epoch]
         self.chain = Chain(run, nodes=NODES, validators=VALIDATORS, slot_ms=options.slot_ms, fork=options.fork,
-                           genesis_delay_ms=GENESIS_DELAY_MS, keystores=keystores,
-                           options=["--proposals-of-ours", 1, *(["--gloas-epoch", options.gloas_epoch] if options.gloas_epoch else [])])
+                           genesis_delay_ms=GENESIS_DELAY_MS, keystores=keystores, options=["--proposals-of-ours", 1, *crossing])
         view.say(f"starting {PROTECTORS} protectors, the primary and the secondary")
         cluster = Cluster(run, PROTECTORS, QUORUM, self.chain.time, self.chain.info["genesis_validators_root"]).start()
         self.protectors = cluster.members
@@ -106,15 +109,17 @@ class Demo:
 
 
 def all_done(kinds, killed):
-    """Whether nothing was missed but the block (from Gloas on with what it brings) that a kill may have hit."""
-    missed = {kind: duties.expected - duties.accepted for kind, duties in kinds.items()}
-    allowed = 1 if killed else 0
-    spared = {"proposal", "envelope"} if killed else set()
-    return all(count == 0 for kind, count in missed.items() if kind not in spared) and missed.get("proposal", 0) <= allowed
+    """Whether every duty was performed correctly, except for the one block or payload that a kill may have interrupted."""
+    lost = {kind: duties.expected - duties.right for kind, duties in kinds.items()}
+    interrupted = lost.pop("proposal", 0) + lost.pop("envelope", 0)
+    return not any(lost.values()) and interrupted <= (1 if killed else 0)
 
 
 def report(score, kinds, options, started, takeover_seconds):
-    holds = (score.perfect() and score.due == options.epochs * VALIDATORS and all_done(kinds, not options.no_kill)
+    gloas = options.fork in (None, "gloas") and (options.gloas_epoch or 0) < options.epochs
+    due = {kind for kind, duties in kinds.items() if duties.expected}
+    holds = (due >= (KINDS | GLOAS_KINDS if gloas else KINDS)
+             and score.perfect() and score.due == options.epochs * VALIDATORS and all_done(kinds, not options.no_kill)
              and (options.no_kill or takeover_seconds is not None))
     return {"demo": "duties", "holds": holds, "epochs": options.epochs, "validators": VALIDATORS, **score.figures(),
             "kinds": {kind: duties.figures() for kind, duties in sorted(kinds.items())},

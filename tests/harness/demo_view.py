@@ -6,7 +6,13 @@ from .screen import BOLD, DIM, GREEN, RED, YELLOW
 
 SLOTS_SHOWN = 8
 SETTLED_SLOTS = 2  # so many slots later an attestation is in a block, if nothing is wrong
-HEADER = "  slot  epoch  attested      included  source  target  head    block  aggregates  sync messages  contributions"
+# The duties besides attestations, by the simulator's name. Preferences appear only in the summary.
+COLUMNS = {"proposal": "   block", "envelope": "  payload", "payload_attestation": "  payload att.", "aggregation": "  aggregates",
+           "sync_message": "  sync messages", "sync_contribution": "  contributions"}
+HEADER = "  slot  epoch  attested  included  source  target  head" + "".join(COLUMNS.values())
+NAMES = {"proposal": "blocks", "envelope": "payloads", "payload_attestation": "payload attestations", "aggregation": "aggregates",
+         "sync_message": "sync committee messages", "sync_contribution": "sync committee contributions",
+         "preferences": "proposer preferences"}
 
 
 class DemoView:
@@ -41,7 +47,7 @@ class DemoView:
                          f"correct source {figures['right_source']}, target {figures['right_target']}, head {figures['right_head']}; "
                          f"{figures['slashable']} slashable")
         for kind, found in figures["kinds"].items():
-            text = f"  {found['accepted']} of {found['expected']} {kind.replace('_', ' ')}"
+            text = f"  {found['accepted']} of {found['expected']} {NAMES.get(kind, kind)}"
             self._screen.say(text + (f", {found['right']} of them correct" if found["right"] < found["accepted"] else ""))
         for sentence in figures["missed"]:
             self._screen.say("  missed: " + sentence)
@@ -102,7 +108,7 @@ class DemoView:
         score = demo.chain.slot_totals(slot)
         settled = demo.chain.time.slot() - slot >= SETTLED_SLOTS
         colour = GREEN if score.perfect() else RED if settled else YELLOW
-        text = (f"  {slot:4}  {demo.chain.time.epoch_of(slot):5}  {demo.chain.accepted(slot):3} of {score.due:2}     "
+        text = (f"  {slot:4}  {demo.chain.time.epoch_of(slot):5} {demo.chain.accepted(slot):3} of {score.due:2} "
                 f"{score.included:3} of {score.due:2}     {score.right_source:3}     {score.right_target:3}   {score.right_head:3}")
         return [(text, colour), *DemoView._kind_columns(demo.chain.kinds([slot]))]
 
@@ -110,10 +116,10 @@ class DemoView:
     def _kind_columns(kinds):
         """Of a slot whose books are closed."""
         columns = []
-        for kind, width in ("proposal", 9), ("aggregation", 12), ("sync_message", 15), ("sync_contribution", 15):
+        for kind, title in COLUMNS.items():
             duties = kinds.get(kind)
             text = f"{duties.accepted} of {duties.expected}" if duties else ""
-            columns.append((text.rjust(width), None if not duties else GREEN if duties.perfect() else RED))
+            columns.append((text.rjust(len(title)), None if not duties else GREEN if duties.perfect() else RED))
         return columns
 
     def _score_line(self, demo):
