@@ -9,8 +9,10 @@ import time
 import urllib.parse
 from typing import Self
 
-PRODUCE = re.compile(rb"GET /eth/v3/validator/blocks/(\d+)")
+PRODUCE = re.compile(rb"(?:GET /eth/v3|POST /eth/v4)/validator/blocks/(\d+)")
 PUBLISH = re.compile(rb"POST /eth/v2/beacon/(blinded_)?blocks\b")
+PUBLISH_PAYLOAD = re.compile(rb"POST /eth/v1/beacon/execution_payload_envelopes\b")
+GLOAS = re.compile(rb"^eth-consensus-version: *gloas", re.IGNORECASE | re.MULTILINE)
 CONTENT_LENGTH = re.compile(rb"^content-length: *(\d+)", re.IGNORECASE | re.MULTILINE)
 
 
@@ -20,13 +22,14 @@ class Proposal:
     responses: int = 0
     released: float = 0.0   # the proxies began to send the produce responses
     published: float = 0.0  # the first publish request had been received in full
+    payload_published: float = 0.0  # the same for the payload envelope, from Gloas on
     released_together: int = 0  # responses
     ssz: bool = False
     blinded: bool = False
 
 
 def read_message(stream: io.BufferedReader, buffer: memoryview) -> tuple[bytes, bytes | memoryview]:
-    """The header and body of the next HTTP message; a block to publish is read into `buffer`. Raises ConnectionError at the end of the stream."""
+    """The header and body of the next HTTP message; a publication with blobs is read into `buffer`. Raises ConnectionError at the end of the stream."""
     head = b""
     while not head.endswith(b"\r\n\r\n"):
         line = stream.readline()
@@ -35,7 +38,8 @@ def read_message(stream: io.BufferedReader, buffer: memoryview) -> tuple[bytes, 
         head += line
     length = CONTENT_LENGTH.search(head)
     size = int(length[1]) if length else 0
-    return head, buffer[:stream.readinto(buffer[:size])] if PUBLISH.match(head) and size <= len(buffer) else stream.read(size)
+    has_blobs = (PUBLISH_PAYLOAD if GLOAS.search(head) else PUBLISH).match(head)
+    return head, buffer[:stream.readinto(buffer[:size])] if has_blobs and size <= len(buffer) else stream.read(size)
 
 
 class ProposalTimer:
@@ -99,9 +103,11 @@ class ProposalTimer:
     def _note_request(self, head: bytes) -> None:
         now, publish = time.time(), PUBLISH.match(head)
         with self._changed:
-            if not publish or not self.proposals:
+            if not self.proposals:
                 return
             proposal = self.proposals[max(self.proposals)]
-            if proposal.released and not proposal.published:
+            if PUBLISH_PAYLOAD.match(head) and proposal.published and not proposal.payload_published:
+                proposal.payload_published = now
+            if publish and proposal.released and not proposal.published:
                 proposal.published = now
                 proposal.ssz, proposal.blinded = b"content-type: application/octet-stream" in head.lower(), bool(publish[1])

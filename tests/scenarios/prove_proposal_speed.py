@@ -1,10 +1,12 @@
 """Measures block proposal latency on the simulator's mainnet profile, with three beacon nodes and a 3-of-4 quorum.
 
 Each kind of block is proposed in SSZ and then in JSON. The time runs from the first byte of the three simultaneous produce
-responses to the last byte of the first publish request. If a node takes over a quarter of the slot, it includes some of the
-simulator's work, and a warning asks for longer slots.
+responses to the last byte of the first request that publishes the block. On Gloas, a second time runs from the same start to
+the last byte of the first request that publishes the payload; it includes a node's acceptance of the block.
+If a node takes over a quarter of the slot, the times include some of the simulator's work, and a warning asks for longer slots.
 
-Exits 0 only if every block is on the chain in the expected form, and each median is within 1.5 times the baseline release's.
+Exits 0 only if every block and payload is on the chain in the expected form, and each median is within 1.5 times the baseline
+release's.
 """
 import argparse
 import functools
@@ -18,7 +20,7 @@ from harness.proof import conclude
 from harness.proposal_timer import Proposal, ProposalTimer
 from harness.rig import FEE_RECIPIENT, MAINNET_EPOCH_START, start_rig
 
-BLOBS = {"typical": 7, "large": 70, "blinded": 7}
+BLOBS = {"typical": 7, "large": 70, "builder": 7}
 NODES, MEMBERS, QUORUM = 3, 4, 3
 VALIDATORS = 64
 SCORE_TIMEOUT = 60
@@ -29,6 +31,7 @@ def arguments() -> argparse.Namespace:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--block", action="append", choices=list(BLOBS),
                         help="a local block with 7 or 70 blobs, or a builder's block; repeatable (default: all)")
+    parser.add_argument("--fork", choices=["gloas", "fulu"], default="gloas", help="the chain's fork (default gloas)")
     parser.add_argument("--slots", type=int, default=9, metavar="N", help="blocks to measure per case (default 9)")
     parser.add_argument("--slot-ms", type=int, default=4000, metavar="MS",
                         help="slot duration, which scales the simulated delays (default 4000; mainnet has 12000)")
@@ -43,36 +46,45 @@ def arguments() -> argparse.Namespace:
 
 def measure_case(chain: Chain, timer: ProposalTimer, block: str, ssz: bool, slots: range, samples: Samples) -> None:
     """Makes the nodes JSON-only at the end of the last slot. The instance detects that in the next, unmeasured slot."""
-    name = ("Blinded block" if block == "blinded" else f"{BLOBS[block]} blobs") + (", SSZ, ms" if ssz else ", JSON, ms")
+    builder, gloas = block == "builder", chain.info["fork"] == "gloas"
+    name = ("Builder's block" if builder else f"{BLOBS[block]} blobs") + (", SSZ" if ssz else ", JSON")
     for slot in slots:
         if slot == slots[-1]:
             chain.time.wait_slot(slot, 0.9)
             for node in range(NODES):
                 chain.faults(node, json_only=True)
         chain.time.wait_slot(slot + 1, 0.6)
-        duties = wait_until(functools.partial(chain.kinds, [slot]), SCORE_TIMEOUT, f"the simulator to verify slot {slot}").get("proposal")
+        kinds = wait_until(functools.partial(chain.kinds, [slot]), SCORE_TIMEOUT, f"the simulator to verify slot {slot}")
+        duties, envelope = kinds.get("proposal"), kinds.get("envelope")
         proposal = timer.proposals.get(slot, Proposal())
         if not duties or not duties.accepted:
             samples.problems.append(f"slot {slot}: no block was accepted: {duties.missed if duties else 'not scored'}")
-        elif not proposal.published or (proposal.ssz, proposal.blinded) != (ssz, block == "blinded"):
+        elif not proposal.published or (proposal.ssz, proposal.blinded) != (ssz, builder and not gloas):
             samples.problems.append(f"slot {slot}: the block was not published in the expected form")
+        elif bool(envelope) != (gloas and not builder):
+            samples.problems.append(f"slot {slot}: the block has {'a local' if envelope else 'an external'} payload")
+        elif envelope and not (envelope.perfect() and proposal.payload_published):
+            samples.problems.append(f"slot {slot}: the payload was missing or late: {envelope.missed}")
         else:
-            samples.add(name, (proposal.published - proposal.released) * 1000)
+            samples.add(f"{name}: to the block, ms", (proposal.published - proposal.released) * 1000)
+            if envelope:
+                samples.add(f"{name}: to the payload, ms", (proposal.payload_published - proposal.released) * 1000)
             if proposal.released_together < NODES:
                 print(f"slot {slot}: the time includes a slow node's work; raise --slot-ms", file=sys.stderr)
 
 
 def measure_block(block: str, options: argparse.Namespace, samples: Samples) -> None:
-    builder = block == "blinded"
+    builder = block == "builder"
     with Run(f"proposal-speed-{block}", keep=options.keep_logs) as run:
         rig = start_rig(run, mainnet_slot=MAINNET_EPOCH_START + 2, slot_ms=options.slot_ms, block_at=None, nodes=NODES, validators=VALIDATORS,
-                        proposals_of_ours=1, members=MEMBERS, quorum=QUORUM,
+                        fork=options.fork, proposals_of_ours=1, members=MEMBERS, quorum=QUORUM,
                         sim_options=["--blobs", BLOBS[block], "--blob-schedule", f"419072:{max(21, BLOBS[block])}", "--builder-every", int(builder)])
         chain = rig.chain
         with ProposalTimer(chain.nodes, options.slot_ms / 4000) as timer:
             # The simulator's encoding time does not shrink with the slot, so the cutoff is the latest one allowed.
+            cutoff_ms = options.slot_ms // (4 if options.fork == "gloas" else 3)
             flags = ["--fee-recipient", FEE_RECIPIENT, "--doppelganger-detection", "off",
-                     "--block-cutoff", f"{options.slot_ms // 3}ms", *(["--builder"] if builder else [])]
+                     "--block-cutoff", f"{cutoff_ms}ms", *(["--builder"] if builder else [])]
             Primary(run, timer.urls, rig.keystores, rig.cluster, flags).wait_ready()
             first = max(chain.time.slot() + 1, chain.info["start_slot"]) + 1
             measure_case(chain, timer, block, True, range(first, first + options.slots), samples)
