@@ -71,7 +71,8 @@ struct ChainConfig {
     // The nodes and builders behave as in the mainnet profile, without its sizes and latencies. A node also drops attestations
     // for blocks that it cannot import.
     bool realistic_nodes{false};
-    std::set<Slot> slots_of_others{};           // exceptions to proposals_of_ours
+    std::set<Slot> slots_of_ours{};             // in addition to proposals_of_ours
+    std::set<Slot> slots_of_others{};           // exceptions to both
     std::optional<std::uint64_t> sync_seats{};  // how many seats of the sync committee have a key; by default they are drawn
     std::int64_t payload_time_offset{0};        // in seconds
 

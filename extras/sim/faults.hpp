@@ -55,7 +55,9 @@ struct Faults {
     std::uint64_t false_slashings{0};  // reports so many validators as slashed, from the first one on
     bool disconnected{false};          // has no peers and no gossip in either direction, but imports its clients' blocks
     bool drop_sync_messages{false};    // 200 for sync committee messages, which are then lost
-    bool el_offline{false};            // reports that its execution client is offline
+    bool el_offline{false};            // reports that its execution client is offline, and produces no block
+    bool el_syncing{false};            // is optimistic for a part of each slot, and produces no block
+    bool refuses_blocks{false};        // produces no block, and reports no fault
     // The attester duties of past epochs are those of a branch that lacks their dependent block. Prysm 7.1.6 counts a pruned
     // orphan as canonical for two epochs (beacon-chain/db/kv/finalized_block_roots.go), and then replays its state.
     bool orphaned_duties{false};

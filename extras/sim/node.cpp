@@ -120,11 +120,11 @@ void Node::send_head_event(const Block& block) {
     const Epoch epoch = chain.config().epoch_of(block.slot);
     const bool transition = block.parent == nullptr || chain.config().epoch_of(block.parent->slot) != epoch;
     publish("block", fmt::format(R"({{"slot":"{}","block":"{}","execution_optimistic":{}}})", block.slot.value,
-                                 to_hex(shown(block.root)), text(faults_.optimistic)));
+                                 to_hex(shown(block.root)), text(is_optimistic())));
     publish("head", fmt::format(R"({{"slot":"{}","block":"{}","state":"{}","epoch_transition":{},"execution_optimistic":{},)"
                                 R"("previous_duty_dependent_root":"{}","current_duty_dependent_root":"{}"}})",
                                 block.slot.value, to_hex(shown(block.root)), to_hex(state_root(block)), text(transition),
-                                text(faults_.optimistic), to_hex(chain.dependent_root(block, epoch)),
+                                text(is_optimistic()), to_hex(chain.dependent_root(block, epoch)),
                                 to_hex(chain.dependent_root(block, epoch + 1))));
     send_head_v2(block);
     if (!faults_.no_events && faults_.late_events_ms == 0) world_.intake.arrivals().head_event(block.slot, world_.clock.now());
@@ -137,7 +137,7 @@ void Node::send_reorg_event(const Block& old_head, const Block& new_head) {
                         R"("new_head_state":"{}","epoch":"{}","execution_optimistic":{}}})",
                         new_head.slot.value, depth, to_hex(old_head.root), to_hex(shown(new_head.root)),
                         to_hex(state_root(old_head)), to_hex(state_root(new_head)), config().epoch_of(new_head.slot).value,
-                        text(faults_.optimistic)));
+                        text(is_optimistic())));
 }
 
 void Node::send_slashing_event(std::uint64_t validator, bool by_blocks) {

@@ -180,6 +180,7 @@ private:
     [[nodiscard]] bool has_peers() const { return !faults_.no_peers && !faults_.disconnected; }
     [[nodiscard]] bool is_stalled() const;
     [[nodiscard]] bool is_syncing() const;
+    [[nodiscard]] bool is_optimistic() const;
     [[nodiscard]] std::uint64_t sync_distance() const;
     [[nodiscard]] std::uint64_t latency_ms(const net::ServerRequest& request);
     [[nodiscard]] std::uint64_t builder_wait_ms() const;

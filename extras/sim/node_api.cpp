@@ -177,7 +177,7 @@ HttpResponse Node::syncing() const {
     const std::uint64_t distance = hides_distance && !is_syncing() ? 0 : sync_distance();
     return json_reply(fmt::format(
         R"({{"data":{{"head_slot":"{}","sync_distance":"{}","is_syncing":{},"is_optimistic":{},"el_offline":{}}}}})",
-        faults_.zero_head_slot ? 0 : head_->slot.value, distance, is_syncing(), faults_.optimistic, faults_.el_offline));
+        faults_.zero_head_slot ? 0 : head_->slot.value, distance, is_syncing(), is_optimistic(), faults_.el_offline));
 }
 
 const Block* Node::block_of(const std::string& id) const {
@@ -216,7 +216,7 @@ HttpResponse Node::header(const std::string& id) const {
         body_root = hash_tree_root(*body.type, body.bytes);
     }
     return json_reply(wrapped(
-        faults_.optimistic,
+        is_optimistic(),
         fmt::format(R"({{"header":{{"message":{{"slot":"{}","proposer_index":"{}","parent_root":"{}","state_root":"{}",)"
                     R"("body_root":"{}"}},"signature":"{}"}},"root":"{}","canonical":true}})",
                     block->slot.value, proposer.value, to_hex(parent), to_hex(state_root), to_hex(body_root),
@@ -231,7 +231,7 @@ HttpResponse Node::state(const net::ServerRequest& request, const std::string& i
     if (what != "finality_checkpoints" || request.message.method != "GET") return plain_reply(404, "404 page not found\n");
     const Finality& finality = block->state.finality;
     return json_reply(
-        wrapped(faults_.optimistic,
+        wrapped(is_optimistic(),
                 fmt::format(R"({{"previous_justified":{},"current_justified":{},"finalized":{}}})",
                             checkpoint_json(shown(finality.previous_justified)),
                             checkpoint_json(shown(finality.current_justified)), checkpoint_json(shown(finality.finalized)))));
@@ -252,7 +252,7 @@ HttpResponse Node::attestation_data(const net::ServerRequest& request) {
         return net::make_error(400,
                                fmt::format("invalid request: slot {} is not the current slot {}", slot.value(), current.value));
     }
-    if (faults_.optimistic)
+    if (is_optimistic())
         return net::make_error(503, "Beacon node is currently syncing and not serving request on that endpoint");
     const AttestationData data = data_for(Slot{slot.value()});
     if (wants_ssz(request) && !faults_.json_only) return ssz_reply(encoding(data));
@@ -278,7 +278,7 @@ HttpResponse Node::post_attestations(const net::ServerRequest& request) {
 HttpResponse Node::validator(const std::string& id) const {
     const auto index = world_.keys.index_of(id);
     if (!index || !in_registry(*index)) return net::make_error(404, "Validator not found");
-    return json_reply(wrapped(faults_.optimistic, validator_entry(*index, {})));
+    return json_reply(wrapped(is_optimistic(), validator_entry(*index, {})));
 }
 
 HttpResponse Node::validators(const net::ServerRequest& request) const {
@@ -306,7 +306,7 @@ HttpResponse Node::validators(const net::ServerRequest& request) const {
     for (const std::string& id : ids) {
         if (const auto index = world_.keys.index_of(id)) add(*index);
     }
-    return json_reply(wrapped(faults_.optimistic, list + "]"));
+    return json_reply(wrapped(is_optimistic(), list + "]"));
 }
 
 }  // namespace holdfast::sim

@@ -44,8 +44,10 @@ HttpResponse Node::produce_block(const net::ServerRequest& request, const std::s
     const Slot slot = wish.value().slot;
     if ((config().epoch_of(slot) >= config().gloas_epoch) != (wanted != nullptr))
         return net::make_error(400, "slot " + slot_text + " is of a fork that has another version of this call");
-    if (faults_.optimistic)
+    if (is_optimistic())
         return net::make_error(503, "Beacon node is currently syncing and not serving request on that endpoint");
+    if (faults_.el_offline || faults_.el_syncing || faults_.refuses_blocks)
+        return net::make_error(500, "Could not produce a block: the execution client returned no payload");
     const Slot now = world_.time.slot_at(world_.clock.now());
     if (slot > now + 1) return net::make_error(400, "slot " + slot_text + " is too far in the future");
     if (slot <= head_->slot) return net::make_error(500, "Could not get head state: slot is not after the head's");
@@ -202,7 +204,7 @@ HttpResponse Node::block_root(const std::string& id) const {
     const Block* const block = block_of(id);
     if (block == nullptr) return net::make_error(404, "Block not found: no blocks found for " + id);
     return json_reply(fmt::format(R"({{"data":{{"root":"{}"}},"execution_optimistic":{},"finalized":false}})",
-                                  to_hex(shown(block->root)), faults_.optimistic));
+                                  to_hex(shown(block->root)), is_optimistic()));
 }
 
 // GET /eth/v2/beacon/blocks/{id} and /eth/v1/beacon/blinded_blocks/{id}
@@ -226,7 +228,7 @@ HttpResponse Node::block(const net::ServerRequest& request, const std::string& i
         response = ssz_reply(object->bytes);
     } else {
         response = json_reply(fmt::format(R"({{"version":"{}","execution_optimistic":{},"finalized":false,"data":{}}})", fork,
-                                          faults_.optimistic, one_line(to_json(*object->type, object->bytes))));
+                                          is_optimistic(), one_line(to_json(*object->type, object->bytes))));
     }
     response.headers.push_back({"eth-consensus-version", fork});
     return response;

@@ -50,12 +50,13 @@ Task<HttpResponse> Node::post_builder_preferences(net::ServerRequest request) {
     co_return response;
 }
 
-// GET /eth/v1/validator/execution_payload_envelopes/{slot}/{beacon_block_root}, for a payload built by this node.
+// GET /eth/v1/validator/execution_payload_envelopes/{slot}/{beacon_block_root}, for the payload that this node has built in the
+// current slot.
 HttpResponse Node::own_envelope(const net::ServerRequest& request, const std::string& slot, const std::string& root) const {
     const auto block_root = parse_hex<Root>(root);
     if (!parse_decimal(slot) || !block_root) return net::make_error(400, "Invalid slot or block root");
     const Offer* const offer = own_offer(block_root.value());
-    if (offer == nullptr || to_string(offer->slot) != slot)
+    if (offer == nullptr || to_string(offer->slot) != slot || offer->slot != world_.time.slot_at(world_.clock.now()))
         return net::make_error(404, "Execution payload envelope not available for slot");
     return versioned(request, *offer->forged.envelope, {{"eth-consensus-version", "gloas"}});
 }

@@ -46,7 +46,7 @@ Task<HttpResponse> Node::aggregate(net::ServerRequest request) {
     const auto root = parse_hex<Root>(request.parameter("attestation_data_root").value_or(""));
     if (!slot_number || !committee || !root)
         co_return net::make_error(400, "slot, committee_index and attestation_data_root are required");
-    if (faults_.optimistic) co_return net::make_error(503, "Beacon node is currently syncing");
+    if (is_optimistic()) co_return net::make_error(503, "Beacon node is currently syncing");
     const Slot slot{slot_number.value()};
     AggregateBook& book = world_.desk.aggregates();
     const auto draft = book.draft(world_.desk.ledger().pool(), *head_, slot, CommitteeIndex{committee.value()}, root.value(),
@@ -105,7 +105,7 @@ Task<HttpResponse> Node::contribution(net::ServerRequest request) {
     const auto root = parse_hex<Root>(request.parameter("beacon_block_root").value_or(""));
     if (!slot_number || !subcommittee || !root)
         co_return net::make_error(400, "slot, subcommittee_index and beacon_block_root are required");
-    if (faults_.optimistic) co_return net::make_error(503, "Beacon node is currently syncing");
+    if (is_optimistic()) co_return net::make_error(503, "Beacon node is currently syncing");
     const Slot slot{slot_number.value()};
     SyncBook& book = world_.desk.sync();
     auto draft = book.draft(slot, subcommittee.value(), root.value(), faults_.half_aggregates);

@@ -72,7 +72,7 @@ HttpResponse Node::attester_duties(const net::ServerRequest& request, const std:
     const Block& branch = orphaned ? world_.chain.ancestor(*head_, config().first_slot(epoch.value() - 2)) : *head_;
     const Committees& committees = world_.chain.committees(branch, epoch.value());
     std::string body = fmt::format(R"({{"dependent_root":"{}","execution_optimistic":{},"data":[)",
-                                   to_hex(world_.chain.dependent_root(branch, epoch.value())), faults_.optimistic);
+                                   to_hex(world_.chain.dependent_root(branch, epoch.value())), is_optimistic());
     for (const std::uint64_t index : indices.value()) {
         if (!committees.has(ValidatorIndex{index})) continue;
         if (body.back() == '}') body += ',';
@@ -94,7 +94,7 @@ HttpResponse Node::proposer_duties(const std::string& epoch_text, bool v2) const
     const ChainConfig& config = this->config();
     const Root dependent = world_.chain.dependent_root(*head_, v2 ? epoch.value() : std::min(epoch.value(), now) + 1);
     std::string body =
-        fmt::format(R"({{"dependent_root":"{}","execution_optimistic":{},"data":[)", to_hex(dependent), faults_.optimistic);
+        fmt::format(R"({{"dependent_root":"{}","execution_optimistic":{},"data":[)", to_hex(dependent), is_optimistic());
     for (Slot slot = config.first_slot(epoch.value()); slot <= config.last_slot(epoch.value()); slot = slot + 1) {
         const ValidatorIndex index = proposer_at(*head_, slot);
         const PublicKey key = is_stranger(config, index) ? key_of_stranger(index) : world_.keys.key(index.value);
@@ -118,7 +118,7 @@ HttpResponse Node::sync_duties(const net::ServerRequest& request, const std::str
         std::string& list = positions[members[position].value];
         list += (list.empty() ? "\"" : ",\"") + std::to_string(position) + "\"";
     }
-    std::string body = fmt::format(R"({{"execution_optimistic":{},"data":[)", faults_.optimistic);
+    std::string body = fmt::format(R"({{"execution_optimistic":{},"data":[)", is_optimistic());
     for (const std::uint64_t index : indices.value()) {
         const auto found = positions.find(index);
         if (found == positions.end()) continue;

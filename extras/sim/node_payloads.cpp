@@ -49,7 +49,7 @@ void Node::send_head_v2(const Block& block) {
                         R"("execution_optimistic":{}}}}})",
                         block.slot.value, to_hex(shown(block.root)), to_hex(block.root),
                         shows_payload(block) ? "full" : "empty", transition, to_hex(chain.dependent_root(block, epoch)),
-                        to_hex(chain.dependent_root(block, epoch + 1)), faults_.optimistic));
+                        to_hex(chain.dependent_root(block, epoch + 1)), is_optimistic()));
 }
 
 void Node::receive_payload(const Block& block) {
@@ -108,7 +108,7 @@ HttpResponse Node::ptc_duties(const net::ServerRequest& request, const std::stri
     const auto indices = asked_validators(request.message.body);
     if (!indices) return net::make_error(400, indices.error().message);
     std::string body = fmt::format(R"({{"dependent_root":"{}","execution_optimistic":{},"data":[)",
-                                   to_hex(world_.chain.dependent_root(*head_, epoch.value())), faults_.optimistic);
+                                   to_hex(world_.chain.dependent_root(*head_, epoch.value())), is_optimistic());
     for (Slot slot = config.first_slot(epoch.value()); slot <= config.last_slot(epoch.value()); slot = slot + 1) {
         const std::vector<std::uint64_t> members = world_.desk.payloads().committee(*head_, slot);
         for (const std::uint64_t index : indices.value()) {
@@ -130,7 +130,7 @@ HttpResponse Node::payload_attestation_data(const net::ServerRequest& request) {
     const Slot now = world_.time.slot_at(world_.clock.now());
     if (slot != now || config.epoch_of(slot) < config.gloas_epoch)
         return net::make_error(400, "slot is not the current slot, or before Gloas");
-    if (faults_.optimistic) return net::make_error(503, "Beacon node is currently syncing");
+    if (is_optimistic()) return net::make_error(503, "Beacon node is currently syncing");
     if (head_->slot != slot) {
         HttpResponse nothing;
         nothing.status = 204;

@@ -64,7 +64,7 @@ net::HttpResponse Node::pending(const std::string& what) const {
     }
     const std::string fork = fork_at(config(), head_->state.epoch).name;
     net::HttpResponse response = json_reply(fmt::format(
-        R"({{"version":"{}","execution_optimistic":{},"finalized":false,"data":[{}]}})", fork, faults_.optimistic, list));
+        R"({{"version":"{}","execution_optimistic":{},"finalized":false,"data":[{}]}})", fork, is_optimistic(), list));
     response.headers.push_back({"eth-consensus-version", fork});
     return response;
 }

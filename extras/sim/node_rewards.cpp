@@ -139,7 +139,7 @@ net::HttpResponse Node::attestation_rewards(const net::ServerRequest& request, c
         append_row(ideal,
                    fmt::format(R"({{"effective_balance":"{}000000000",{}}})", eth, rewards.members(eth, {true, true, true})));
     }
-    return rewards_reply(faults_.optimistic, fmt::format(R"({{"ideal_rewards":[{}],"total_rewards":[{}]}})", ideal, total));
+    return rewards_reply(is_optimistic(), fmt::format(R"({{"ideal_rewards":[{}],"total_rewards":[{}]}})", ideal, total));
 }
 
 // Every block earns the reward of a block with all attestations and sync committee messages.
@@ -151,7 +151,7 @@ net::HttpResponse Node::block_reward(const std::string& id) const {
     if (auto missing = missing_state(block->parent->slot, false)) return *missing;
     const std::int64_t total = reward_per_block(config(), kProposerWeight);
     const std::int64_t sync = total * kSyncWeight / (kWeights - kProposerWeight);
-    return rewards_reply(faults_.optimistic,
+    return rewards_reply(is_optimistic(),
                          fmt::format(R"({{"proposer_index":"{}","total":"{}","attestations":"{}","sync_aggregate":"{}",)"
                                      R"("proposer_slashings":"0","attester_slashings":"0"}})",
                                      object->find({"message", "proposer_index"}).as_uint(), total, total - sync, sync));
@@ -178,7 +178,7 @@ net::HttpResponse Node::sync_rewards(const net::ServerRequest& request, const st
         if (rewards.contains(index))
             append_row(rows, fmt::format(R"({{"validator_index":"{}","reward":"{}"}})", index, rewards[index]));
     }
-    return rewards_reply(faults_.optimistic, "[" + rows + "]");
+    return rewards_reply(is_optimistic(), "[" + rows + "]");
 }
 
 }  // namespace holdfast::sim

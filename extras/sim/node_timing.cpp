@@ -32,6 +32,14 @@ bool Node::is_syncing() const {
     return faults_.syncing || is_stalled() || (tolerance > 0 && sync_distance() > tolerance);
 }
 
+// With a syncing execution client, Teku 90ed09b is optimistic from when it has processed the head's payload until the next slot
+// begins. Its head is then the same block without that payload.
+bool Node::is_optimistic() const {
+    if (!faults_.el_syncing) return faults_.optimistic;
+    const Duration into_slot = world_.clock.now() - world_.time.start_of(head_->slot);
+    return faults_.optimistic || (into_slot >= world_.time.slot() * 2 / 5 && into_slot < world_.time.slot());
+}
+
 std::uint64_t Node::latency_ms(const net::ServerRequest& request) {
     std::uint64_t ms = faults_.latency_ms;
     if (faults_.latency_max_ms > ms) ms += latencies_.below(faults_.latency_max_ms - ms);

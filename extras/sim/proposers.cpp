@@ -32,7 +32,8 @@ std::optional<ValidatorIndex> one_of_ours(const ChainConfig& config, std::uint64
 ValidatorIndex proposer_of(const ChainConfig& config, Slot slot, const Root& dependent_root, const ExitQueue& exits) {
     const std::uint64_t number = number_of(digest("proposer", {config.seed, slot.value}, dependent_root));
     const ValidatorIndex stranger{config.keyed().end() + number % kStrangers};
-    const bool ours = config.proposals_of_ours > 0 && slot.value % config.proposals_of_ours == 0 && slot >= config.start_slot;
+    const bool periodic = config.proposals_of_ours > 0 && slot.value % config.proposals_of_ours == 0;
+    const bool ours = (periodic || config.slots_of_ours.contains(slot)) && slot >= config.start_slot;
     if (!ours || config.slots_of_others.contains(slot)) return stranger;
     const ValidatorIndex drawn = one_of_ours(config, number).value_or(stranger);
     return exits.is_active(drawn.value, config.epoch_of(slot)) ? drawn : stranger;
