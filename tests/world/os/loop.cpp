@@ -13,7 +13,7 @@ SteadyTime Loop::steady() const { return SteadyTime{system_.now() + process_.imp
 
 Clock::AlarmId Loop::call_at(SteadyTime when, std::function<void()> action) {
     const Time due = when <= steady() ? system_.now() : when.time_since_epoch() - process_.impl().uptime();
-    return system_.scheduler().at(due, std::move(action), shared_from_this());
+    return system_.scheduler().timer_at(due, std::move(action), shared_from_this());
 }
 
 void Loop::cancel(AlarmId id) { system_.scheduler().cancel(id); }

@@ -6,6 +6,15 @@
 namespace holdfast::world {
 
 Scheduler::EventId Scheduler::at(Time when, std::function<void()> action, std::shared_ptr<Owner> owner) {
+    return add({0, std::move(action), std::move(owner), std::max(when, now_)});
+}
+
+Scheduler::EventId Scheduler::timer_at(Time when, std::function<void()> action, std::shared_ptr<Owner> owner) {
+    if (when <= now_) return at(when, std::move(action), std::move(owner));
+    return add({0, std::move(action), std::move(owner), when, random_() | 1U});
+}
+
+Scheduler::EventId Scheduler::add(Event event) {
     if (free_.empty()) {
         free_.push_back(events_.size());
         events_.emplace_back();
@@ -13,13 +22,14 @@ Scheduler::EventId Scheduler::at(Time when, std::function<void()> action, std::s
     const std::size_t index = free_.back();
     free_.pop_back();
     const EventId id = ++serial_ << kIndexBits | index;
-    events_[index] = {id, std::move(action), std::move(owner), std::max(when, now_)};
-    queue_.push({events_[index].when.count(), id});
+    event.id = id;
+    queue_.push({event.when.count(), event.rank, id});
+    events_[index] = std::move(event);
     return id;
 }
 
 void Scheduler::repeat(EventId id) {
-    if (const Event* event = find(id)) queue_.push({event->when.count(), id});
+    if (const Event* event = find(id)) queue_.push({event->when.count(), event->rank, id});
 }
 
 Scheduler::Event* Scheduler::find(EventId id) {
@@ -39,7 +49,7 @@ void Scheduler::run_until(Time end) { run_until(end, {}); }
 bool Scheduler::run_until(Time end, const std::function<bool()>& done) {
     if (done && done()) return true;
     while (!queue_.empty() && queue_.top().when <= end.count()) {
-        const auto [when, id] = queue_.top();
+        const auto [when, rank, id] = queue_.top();
         queue_.pop();
         const Event* event = find(id);
         if (event == nullptr) continue;

@@ -1,4 +1,5 @@
-// Virtual time: a queue of events. Events of one instant run in the order in which they were added.
+// Virtual time: a queue of events. Events of one instant run in the order in which they were added. Timers that expire
+// together follow them, in an order that the seed determines.
 #pragma once
 
 #include <chrono>
@@ -7,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <queue>
+#include <random>
 #include <vector>
 
 namespace holdfast::world {
@@ -24,11 +26,13 @@ public:
         virtual void on_due(EventId id) = 0;
     };
 
-    explicit Scheduler(Time start) : now_{start} {}
+    Scheduler(Time start, std::uint64_t seed) : now_{start}, random_{seed} {}
 
     [[nodiscard]] Time now() const { return now_; }
     // A time in the past means now. Without an owner, `action` belongs to no process.
     EventId at(Time when, std::function<void()> action, std::shared_ptr<Owner> owner = nullptr);
+    // The same for a program's timer.
+    EventId timer_at(Time when, std::function<void()> action, std::shared_ptr<Owner> owner);
     // An event that has run is ignored.
     void cancel(EventId id) { take(id); }
     // Removes the event. Empty if it has run or was cancelled.
@@ -49,11 +53,16 @@ private:
         std::function<void()> action;
         std::shared_ptr<Owner> owner;
         Time when{};
+        std::uint64_t rank{0};  // among the events of its instant
     };
     struct Due {
         Time::rep when{0};
+        std::uint64_t rank{0};
         EventId id{0};
-        bool operator<(const Due& other) const { return when != other.when ? when > other.when : id > other.id; }
+        bool operator<(const Due& other) const {
+            if (when != other.when) return when > other.when;
+            return rank != other.rank ? rank > other.rank : id > other.id;
+        }
     };
 
     Time now_;
@@ -61,7 +70,9 @@ private:
     std::vector<std::size_t> free_;
     std::priority_queue<Due> queue_;  // the earliest on top
     std::uint64_t serial_{0};
+    std::mt19937_64 random_;
 
+    EventId add(Event event);
     [[nodiscard]] Event* find(EventId id);
 };
 

@@ -21,7 +21,7 @@ System& System::create(WallTime origin, Time start, std::uint64_t seed) {
     return *kAll->emplace_back(new System{origin, start, seed});
 }
 
-System::System(WallTime origin, Time start, std::uint64_t seed) : origin_{origin}, seed_{seed}, scheduler_{start} {}
+System::System(WallTime origin, Time start, std::uint64_t seed) : origin_{origin}, seed_{seed}, scheduler_{start, seed} {}
 
 Machine& System::add_machine(std::string name) {
     const std::size_t index = machines_.size();
