@@ -64,8 +64,8 @@ scenario_test(scripted_claims --claims --list ${CMAKE_CURRENT_SOURCE_DIR}/script
 # The scenarios that the enumeration lacks, and a power cut at each machine.
 scenario_test(told_scenarios --told --count 8 --keep-going)
 scenario_test(told_nearly_empty_branch --told --first 53 --count 1)
-scenario_test(told_hold_without_loss --told --first 152 --count 1)
-scenario_test(told_corrected_clock --told --first 173 --count 1)
+scenario_test(told_hold_without_loss --told --first 172 --count 1)
+scenario_test(told_corrected_clock --told --first 203 --count 1)
 scenario_test(takeover_times --takeovers 2)
 foreach(list pairs branches clusters)
     scenario_test(scripted_${list} --list ${CMAKE_CURRENT_SOURCE_DIR}/scripted/${list}.txt)

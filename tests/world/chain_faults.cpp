@@ -42,7 +42,7 @@ sim::Build client_of(const Scenario& scenario, std::size_t node) {
     constexpr std::array kClients{"lighthouse", "prysm", "teku", "nimbus", "lodestar", "grandine"};
     sim::Build build = sim::parse_build(kClients.at(mix(scenario.seed, 1000 + node) % kClients.size())).value();
     // No release has all of Gloas yet.
-    if (scenario.gloas != 0) build.release = sim::kNextRelease;
+    if (scenario.has_gloas()) build.release = sim::kNextRelease;
     return build;
 }
 
@@ -58,7 +58,7 @@ sim::ChainConfig chain_config(const Scenario& scenario) {
     // The chain finalizes without our keys, and at most a quarter of them aggregate.
     config.others = scenario.mainnet != 0 ? 3200 * (1 + scenario.keys / 64) : 2048 + 4 * scenario.keys;
     config.fulu_epoch = Epoch{0};
-    if (scenario.gloas != 0) config.gloas_epoch = Epoch{scenario.gloas};
+    if (scenario.has_gloas()) config.gloas_epoch = Epoch{scenario.gloas};
     config.realistic_nodes = true;
     config.sync_seats = scenario.sync_committee * (scenario.mainnet != 0 || scenario.inactive_keys != 0 ? 1 : 2);
     // Our keys propose far more often than their share, because proposals would otherwise be too rare to test.
@@ -68,6 +68,10 @@ sim::ChainConfig chain_config(const Scenario& scenario) {
         const bool gap = scenario.find(kEmptySlots, start_of(slot), start_of(slot)) != nullptr;
         // The last block must include the last attestations that are judged.
         if (gap || slot < scenario.first_slot() || slot >= scenario.end_slot()) config.slots_of_others.insert(Slot{slot});
+    }
+    for (const Fault& fault : scenario.faults) {
+        const Slot onset{slot_at(fault.start)};
+        if (scenario.early_proposals != 0) config.slots_of_ours.insert({onset + 1, onset + 2});
     }
     return config;
 }
@@ -112,6 +116,12 @@ sim::Faults ChainFaults::faults_of(std::size_t node) const {
             case kStuck: faults.stuck = true; break;
             case kSyncing: faults.syncing = faults.stuck = faults.refuses_duties = true; break;
             case kOptimistic: faults.optimistic = faults.refuses_duties = true; break;
+            case kElOffline:
+                faults.el_offline = faults.zero_sync_distance = true;
+                faults.path_latency_ms["/validator/blocks/"] = fault.amount;
+                break;
+            case kElSyncing: faults.el_syncing = true; break;
+            case kRefusesBlocks: faults.refuses_blocks = true; break;
             case kSlow: faults.latency_ms = std::max(faults.latency_ms, fault.amount); break;
             case kSlowData: faults.path_latency_ms["/attestation_data"] = fault.amount; break;
             case kSlowHeaders: faults.path_latency_ms["/beacon/headers"] = fault.amount; break;

@@ -278,11 +278,12 @@ void ChainRecorder::add_sync_duties(std::uint64_t slot) {
 void ChainRecorder::add_proposal_duty(std::uint64_t slot) {
     const SlotFacts& facts = slots_.at(slot);
     const std::uint64_t key = simulation_.desk().proposer(*final_[slot], Slot{slot}).value;
-    const bool done = final_[slot]->slot.value == slot;
+    const bool has_block = final_[slot]->slot.value == slot;
     if (key >= world_.scenario.keys) return;
-    const bool orphaned = !done && (!is_final(*facts.head) || !facts.valid_blocks.empty());
+    const bool done = has_block && (!world_.scenario.is_gloas(slot) || final_[slot]->payload);
+    const bool orphaned = !has_block && (!is_final(*facts.head) || !facts.valid_blocks.empty());
     Recording& recording = world_.recording;
-    (orphaned ? recording.orphaned_proposals : recording.duties).push_back({slot, key, true, done, 0, 0, done ? slot : 0});
+    (orphaned ? recording.orphaned_proposals : recording.duties).push_back({slot, key, true, done, 0, 0, has_block ? slot : 0});
 }
 
 void ChainRecorder::add_attestation_duties(std::uint64_t slot) {

@@ -21,6 +21,8 @@ constexpr Time kSingleLength = start_of(3 * kSlotsPerEpoch);
 constexpr auto kClockErrorMs = static_cast<std::uint64_t>(start_of(3 * kSlotsPerEpoch) / std::chrono::milliseconds{1});
 // Just after attestations are due, however early the block is.
 constexpr std::uint64_t kImportDelayMs = 4200;
+// A request for a block outlasts its slot.
+constexpr std::uint64_t kFrozenClientMs = 60'000;
 
 struct NamedFault {
     std::string name;
@@ -73,6 +75,16 @@ std::vector<NamedFault> unpaired_faults() {
         add("rejects a block with 5 % of the stake", kRejectsValid, 5);
         add("rejects a block with 25 % of the stake", kRejectsValid, 25);
     }
+    for (std::size_t node = 0; node < kInstances; ++node) {
+        const auto add = [&](const std::string& name, FaultKind kind, std::uint64_t amount = 0) {
+            all.push_back({name + ": " + instance_name(node), {kind, std::uint64_t{1} << node, {}, {}, amount}});
+        };
+        add("Execution client stopped", kElOffline);
+        add("Execution client frozen", kElOffline, kFrozenClientMs);
+        add("Execution client syncing", kElSyncing);
+        add("Beacon node optimistic", kOptimistic);
+        add("Beacon node refuses blocks", kRefusesBlocks);
+    }
     return all;
 }
 
@@ -91,7 +103,7 @@ std::uint64_t epochs_to_recover(FaultKind kind) {
 Scenario installed_pair(std::uint64_t seed, std::vector<Fault> faults) {
     Scenario scenario;
     scenario.seed = seed;
-    scenario.installed = scenario.tls = scenario.halt_all = scenario.sync_committee = 1;
+    scenario.installed = scenario.tls = scenario.halt_all = scenario.sync_committee = scenario.early_proposals = 1;
     scenario.protectors = kPairMachines;
     for (const Fault& fault : faults) {
         const std::uint64_t until_end = (slot_at(fault.end()) - kFirstSlot) / kSlotsPerEpoch + 1;

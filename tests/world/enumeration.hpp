@@ -20,7 +20,7 @@ struct SingleFault {
 };
 [[nodiscard]] std::vector<SingleFault> single_faults();
 
-// The first 3,170 begin with the primary on duty, on the minimal preset. The next 216 are single faults: those that are in no
+// The first 3,170 begin with the primary on duty, on the minimal preset. The next 276 are single faults: those that are in no
 // pair, and all with the secondary on duty and with one validator on the mainnet preset. The order within these parts is
 // pseudo-random and fixed, so that any range is a sample. In the last 58, the node on duty gets stuck after an earlier move.
 [[nodiscard]] std::vector<Scenario> enumerate_scenarios();

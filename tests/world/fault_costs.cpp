@@ -15,7 +15,7 @@ constexpr std::string_view kCostPrefix = R"({"slots": )";
 std::string losses_json(const Losses& lost) {
     using std::to_string;
     return "[" + to_string(lost.attestations) + ", " + to_string(lost.head_votes) + ", " + to_string(lost.blocks) + ", " +
-           to_string(lost.sync_messages) + "]";
+           to_string(lost.payloads) + ", " + to_string(lost.sync_messages) + "]";
 }
 
 std::string count_losses(const Scenario& scenario, const Recording& recording) {

@@ -72,11 +72,12 @@ private:
         for (std::uint64_t count = one_of({0, 0, 1, 1, 2}); count > 0; --count) draw_fault();
     }
 
-    // Other causes of a stuck head, of lost messages and of a split.
+    // Other causes of a stuck head, of refused blocks, of lost messages and of a split.
     void vary_node_faults() {
         const bool one_split = std::ranges::count(scenario_.faults, kSplit, &Fault::kind) == 1;
         for (Fault& fault : scenario_.faults) {
             if (fault.kind == kStuck) fault.kind = pick({kOrphan, kDisconnected});
+            if (fault.kind == kOptimistic) fault.kind = pick({kElOffline, kElSyncing, kRefusesBlocks});
             if (fault.kind == kNoGossip) {
                 fault.kind = kLostSync;
                 scenario_.sync_committee = 1;
@@ -117,7 +118,7 @@ private:
         scenario_.remote_signer = scenario_.keys <= 24 && chance(20) ? 1 : 0;
         scenario_.sync_committee = chance(10) ? 1 : 0;
         scenario_.clients = flag(50);
-        scenario_.gloas = one_of({0, 0, 0, 0, 1, 5});
+        scenario_.gloas = one_of({1, 1, 1, 1, 0, 5});
         scenario_.slasher = one_of({0, 1, 12});
         scenario_.extra_quorum = scenario_.protectors == 5 ? flag(50) : 0;
         scenario_.shared = scenario_.instances() == 2 ? flag(6) : 0;

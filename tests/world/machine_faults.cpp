@@ -71,6 +71,8 @@ Scenario with_effects(Scenario scenario) {
     for (const Fault& fault : causes) {
         if (fault.kind == FaultKind::kCheckpointSync)
             scenario.faults.push_back({FaultKind::kNodeDown, fault.targets, fault.start, fault.length, 0, true});
+        if (fault.kind == FaultKind::kElOffline)
+            scenario.faults.push_back({FaultKind::kStuck, fault.targets, fault.start, fault.length, 0, true});
         if (!is_machine_fault(fault.kind)) continue;
         fault.kind == FaultKind::kCutLinks ? add_link_effects(scenario, fault) : add_machine_effects(scenario, fault);
     }

@@ -42,7 +42,7 @@ struct Recording : Observations {
         std::uint64_t slot{0};
         std::uint64_t key{0};
         bool proposal{false};
-        bool done{false};                // in a block of the final chain; an attestation with the right target
+        bool done{false};                // on the final chain: a block with its payload, an attestation with the right target
         std::uint64_t source{0};         // that the attestation needs
         std::uint64_t target_root{0};    // likewise; as the keys of `chain`
         std::uint64_t included_slot{0};  // of the first block with an attestation or proposal of any signer; 0: none

@@ -58,6 +58,9 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames{"kill",
                                                                 "checkpoint-sync",
                                                                 "slow-headers",
                                                                 "slow-blocks",
+                                                                "el-offline",
+                                                                "el-syncing",
+                                                                "refuses-blocks",
                                                                 "split",
                                                                 "protector-down",
                                                                 "disk-hang",
@@ -155,6 +158,7 @@ std::vector<Setting> settings_of(Scenario& scenario) {
             {"jitter", &scenario.jitter, 0, 1},
             {"rejection", &scenario.rejection, 0, 2},
             {"on-duty", &scenario.on_duty, 0, 1},
+            {"early-proposals", &scenario.early_proposals, 0, 1},
             {"peers", &scenario.peers, kPeersMin, kPeersMax},
             {"peer-ms", &scenario.peer_ms, 1, 1000},
             {"keys", &scenario.keys, 1, 1000},
@@ -382,9 +386,10 @@ std::optional<Scenario> parse_scenario(const std::string& text) {
 std::string why_invalid(const Scenario& scenario) {
     using enum FaultKind;
     constexpr std::array kNotInClusters{
-        kCutPair,      kSignerDown,   kSignerUnhealthy, kHalt,        kSecondSigner, kSecondInstallation, kClone,    kConflicts,
-        kLoseData,     kRestoreData,  kEmptyFile,       kMissingFile, kLoseDisk,     kRestoreDisk,        kLostSync, kOrphan,
-        kDisconnected, kRejectsValid, kAcceptsInvalid,  kOtherBranch, kBranchStake,  kCheckpointSync};
+        kCutPair,        kSignerDown, kSignerUnhealthy, kHalt,         kSecondSigner,   kSecondInstallation, kClone,
+        kConflicts,      kLoseData,   kRestoreData,     kEmptyFile,    kMissingFile,    kLoseDisk,           kRestoreDisk,
+        kLostSync,       kOrphan,     kDisconnected,    kRejectsValid, kAcceptsInvalid, kOtherBranch,        kBranchStake,
+        kCheckpointSync, kElOffline,  kElSyncing,       kRefusesBlocks};
     if (std::string problem = why_invalid_chain(scenario); !problem.empty()) return problem;
     for (const Fault& fault : scenario.faults) {
         const std::string name{name_of(fault.kind)};

@@ -102,6 +102,9 @@ enum class FaultKind : std::uint8_t {
     kCheckpointSync,  // the targets are down, and return with only the blocks of the last `amount` slots
     kSlowHeaders,     // `amount`: milliseconds for block headers
     kSlowBlocks,      // `amount`: milliseconds for blocks and their roots
+    kElOffline,       // stuck, and it says why; `amount`: milliseconds until it refuses a block
+    kElSyncing,       // optimistic for a part of each slot, and it refuses blocks
+    kRefusesBlocks,   // without reporting a fault
     kSplit,           // the targets follow an invalid branch; `amount`: percent of slots with a block on the valid one
     // `targets` are protectors.
     kProtectorDown,
@@ -269,6 +272,7 @@ struct Scenario {
     std::uint64_t jitter{0};           // 1: each node imports one block in 18 late, independently of the others
     std::uint64_t rejection{0};        // a Rejection
     std::uint64_t on_duty{0};          // 1: the operator hands duty to the secondary before the first judged slot
+    std::uint64_t early_proposals{0};  // 1: our keys also propose in the first two slots that begin during each fault
     std::uint64_t keys{16};
     std::uint64_t inactive_keys{0};  // 1: the last key has exited, and the one before it is in the deposit queue
     std::array<std::uint64_t, kInstances> nodes{1, 1};  // 0 for the secondary: there is none
@@ -280,7 +284,7 @@ struct Scenario {
     std::uint64_t sync_committee{0};
     std::uint64_t slasher{0};       // slots until a slashable pair is slashed; 0: never
     std::uint64_t clients{0};       // 1: the beacon nodes imitate a mix of consensus clients
-    std::uint64_t gloas{0};         // its first epoch; 0: never
+    std::uint64_t gloas{1};         // its first epoch; 0: never. Clusters ignore it
     std::uint64_t extra_quorum{0};  // 1: the quorum is one more than a majority
     std::uint64_t shared{0};        // 1: the protectors are in shared mode, and both instances are primaries
     std::uint64_t bootstrap{0};     // 1: the protectors always start with --bootstrap
@@ -300,6 +304,9 @@ struct Scenario {
     std::vector<Action> actions;
 
     [[nodiscard]] bool is_cluster() const { return peers != 0; }
+    // The recorder and the Byzantine peers of a cluster know only the blocks of Fulu.
+    [[nodiscard]] bool has_gloas() const { return gloas != 0 && !is_cluster(); }
+    [[nodiscard]] bool is_gloas(std::uint64_t slot) const { return has_gloas() && epoch_of(slot) >= gloas; }
     [[nodiscard]] bool has_spare_client() const {
         return std::ranges::count(actions, ActionKind::kStartSpare, &Action::kind) != 0;
     }

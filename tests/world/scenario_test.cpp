@@ -44,8 +44,8 @@ TEST(Enumeration, HasEachLinkStateSingleFaultAndOrderedPair_WithAndWithoutFinali
         scenario.seed = 1;
         distinct.insert(to_text(scenario));
     }
-    EXPECT_EQ(single_faults().size(), 49U);
-    EXPECT_EQ(distinct.size(), 2U * (64 + 3 * 49 + 39 * 38 + 29));
+    EXPECT_EQ(single_faults().size(), 59U);
+    EXPECT_EQ(distinct.size(), 2U * (64 + 3 * 59 + 39 * 38 + 29));
 }
 
 TEST(Enumeration, SwapsMachinesAndLinksWithTheRoles) {

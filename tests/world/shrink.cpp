@@ -22,16 +22,17 @@ std::vector<Scenario> simpler_than(const Scenario& scenario) {
         offer([i](Scenario& s) { s.actions.erase(s.actions.begin() + static_cast<std::ptrdiff_t>(i)); });
     }
     for (const auto setting :
-         {&Scenario::builder,      &Scenario::sync_committee, &Scenario::remote_signer, &Scenario::slasher,
-          &Scenario::clients,      &Scenario::gloas,          &Scenario::extra_quorum,  &Scenario::shared,
-          &Scenario::bootstrap,    &Scenario::enrolment,      &Scenario::tls,           &Scenario::halt_all,
-          &Scenario::earnings,     &Scenario::fee_source,     &Scenario::api_keys,      &Scenario::spare_keys,
-          &Scenario::commands,     &Scenario::irregular,      &Scenario::rejection,     &Scenario::on_duty,
+         {&Scenario::builder,      &Scenario::sync_committee,  &Scenario::remote_signer, &Scenario::slasher,
+          &Scenario::clients,      &Scenario::early_proposals, &Scenario::extra_quorum,  &Scenario::shared,
+          &Scenario::bootstrap,    &Scenario::enrolment,       &Scenario::tls,           &Scenario::halt_all,
+          &Scenario::earnings,     &Scenario::fee_source,      &Scenario::api_keys,      &Scenario::spare_keys,
+          &Scenario::commands,     &Scenario::irregular,       &Scenario::rejection,     &Scenario::on_duty,
           &Scenario::inactive_keys}) {
         offer([setting](Scenario& s) { s.*setting = 0; });
     }
     offer([](Scenario& s) { s.slots -= s.slots / 8; });
     offer([](Scenario& s) { s.finality = 1; });
+    offer([](Scenario& s) { s.gloas = Scenario{}.gloas; });
     offer([](Scenario& s) { s.keys = Scenario{}.keys; });
     offer([](Scenario& s) { s.peer_ms = Scenario{}.peer_ms; });
     offer([](Scenario& s) { s.peers -= s.peers > kPeersMin ? 1 : 0; });

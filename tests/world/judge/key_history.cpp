@@ -62,7 +62,8 @@ private:
     [[nodiscard]] bool works(std::size_t node, std::uint64_t slot) const {
         using enum FaultKind;
         return !timeline_.recent(
-            {kNodeDown, kStuck, kOrphan, kDisconnected, kSyncing, kOptimistic, kSlow, kStall, kLag, kNodeErrors}, node, slot);
+            {kNodeDown, kStuck, kOrphan, kDisconnected, kSyncing, kOptimistic, kElSyncing, kSlow, kStall, kLag, kNodeErrors},
+            node, slot);
     }
 
     [[nodiscard]] bool has_honest_node(std::size_t instance, std::uint64_t slot) const {

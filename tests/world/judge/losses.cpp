@@ -18,7 +18,8 @@ Losses losses_unless(const Recording& recording, DutyDone duty_done, VoteDone vo
     for (const auto* duties : {&recording.duties, &recording.orphaned_proposals}) {
         for (const Recording::Duty& duty : *duties) {
             if (duty_done(duty)) continue;
-            ++(duty.proposal ? losses.blocks : losses.attestations);
+            const bool only_payload = duty.proposal && !duty.done && duty.included_slot != 0;
+            ++(only_payload ? losses.payloads : duty.proposal ? losses.blocks : losses.attestations);
             losses.slots.insert(duty.slot);
         }
     }

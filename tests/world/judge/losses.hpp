@@ -11,6 +11,7 @@ struct Losses {
     std::uint64_t attestations{0};
     std::uint64_t head_votes{0};  // with those of the lost attestations
     std::uint64_t blocks{0};
+    std::uint64_t payloads{0};  // of blocks that are on the chain
     std::uint64_t sync_messages{0};
     std::set<std::uint64_t> slots;  // with any of these
     // When a split ended, a key had a source that the valid branch had not justified.

@@ -54,7 +54,7 @@ std::string judge_payments(const Facts& facts) {
         const bool wants_builder = facts.scenario.uses_builder(block.key);
         std::set<std::uint64_t> valid = valid_recipients(facts.recording, block.key, block.time);
         // From Gloas on, a proposal's preferences are published in the epoch before it, and cannot be changed.
-        if (facts.scenario.gloas != 0 && facts.scenario.epoch_of(block.slot) >= facts.scenario.gloas) {
+        if (facts.scenario.is_gloas(block.slot)) {
             for (std::uint64_t slot = (facts.scenario.epoch_of(block.slot) - 1) * facts.scenario.epoch_slots();
                  slot < block.slot; ++slot)
                 valid.merge(valid_recipients(facts.recording, block.key, start_of(slot)));

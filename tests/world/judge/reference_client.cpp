@@ -90,14 +90,20 @@ private:
         });
     }
 
+    // Neither does it request blocks.
+    [[nodiscard]] bool produces_blocks(std::size_t node, std::uint64_t slot) const {
+        return std::ranges::none_of(std::array{FaultKind::kElSyncing, FaultKind::kRefusesBlocks}, [&](FaultKind kind) {
+            return world_.scenario.find(kind, node, start_of(slot), start_of(slot)) != nullptr;
+        });
+    }
+
     Task<void> ask(std::size_t node, std::uint64_t slot, std::size_t view) {
         const Result<net::HttpResponse> status =
             co_await get(node, "/eth/v1/node/syncing", "application/json", kProposalTimeout);
         const bool prompt = status && status.value().ok() && status.value().body.find(":true") == std::string::npos;
 
-        const bool gloas = world_.scenario.gloas != 0 && slot / world_.scenario.epoch_slots() >= world_.scenario.gloas;
         // It believes its machine's clock, and nodes serve only the current slot.
-        const Time deadline = kSlotTime / (gloas ? 4 : 3);
+        const Time deadline = kSlotTime / (world_.scenario.is_gloas(slot) ? 4 : 3);
         const Time ahead = process_.machine().clock_error;
         co_await wait_until(start_of(slot) + deadline - (ahead > Time{} && ahead < deadline ? ahead : Time{}));
         const Time by_clock = world_.now() + process_.machine().clock_error;
@@ -109,7 +115,7 @@ private:
         View::Node seen = parse_attestation_data(data.value());
         seen.gossips = gossips(node, slot);
         seen.loses_sync = world_.scenario.find(FaultKind::kLostSync, node, start_of(slot), start_of(slot + 1)) != nullptr;
-        seen.prompt = prompt;
+        seen.prompt = prompt && produces_blocks(node, slot);
         world_.recording.views.at(view).nodes.push_back(seen);
     }
 };

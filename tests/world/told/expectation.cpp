@@ -72,7 +72,8 @@ Expectation expectation_of(const Scenario& scenario) {
     expected.of_spare_node =
         expected.of_node && std::popcount(cause.targets) == 1 && scenario.nodes_of(faulty == 1 ? 0 : 1).size() > 2;
     expected.reboots_on_duty = hits_duty && is({kBootAhead, kBootBehind});
-    expected.end_is_visible = cause.kind != kLostSync;
+    const bool shows_only_on_duty = is({kLostSync, kRefusesBlocks});
+    expected.end_is_visible = !shows_only_on_duty;
     expected.separates_instances = scenario.instances() == kInstances && is({kCutLinks, kSuspend, kLateAddress}) &&
                                    is_link_down(scenario, 1, 0, cause.start, cause.end());
 
@@ -86,7 +87,7 @@ Expectation expectation_of(const Scenario& scenario) {
     expected.all_clear_due = cause.end() + epochs_of_waits(cause.kind) * scenario.epoch_time() + kAllClearDelay;
 
     const bool silences_all = is({kPowerCut, kLateAddress, kSuspend, kKill}) && (faulty & instances) == instances;
-    if (silences_all || (cause.kind == kLostSync && !hits_duty)) expected.message = kOptional;
+    if (silences_all || (shows_only_on_duty && !hits_duty)) expected.message = kOptional;
     if (cause.kind == kInternetOutage) expected.message = kAny;
     if (cause.splits_chain() && scenario.faults.size() > 1) expected.message = kHold;
     return expected;
