@@ -25,6 +25,7 @@ struct Facts {
 [[nodiscard]] std::string judge_splits(const Facts& facts, std::map<std::string, std::uint64_t>& counts);
 // Adds the number of duties, and of those that each rule of the reference client excused, to `counts`.
 [[nodiscard]] std::string judge_availability(const Facts& facts, std::map<std::string, std::uint64_t>& counts);
+[[nodiscard]] std::string judge_proposals(const Facts& facts);
 [[nodiscard]] std::string judge_payments(const Facts& facts);
 [[nodiscard]] std::string judge_failover(const Facts& facts);
 [[nodiscard]] std::string judge_reports(const Facts& facts);

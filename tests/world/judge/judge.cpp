@@ -37,8 +37,8 @@ Judgement judge(const Scenario& scenario, const Recording& recording) {
     Judgement judgement;
     for (const std::string& violation :
          {judge_quorum(facts), judge_safety(facts), judge_splits(facts, judgement.counts), judge_payments(facts),
-          judge_availability(facts, judgement.counts), judge_failover(facts), judge_reports(facts), judge_messages(facts),
-          judge_recovery(facts, judgement.counts)}) {
+          judge_availability(facts, judgement.counts), judge_proposals(facts), judge_failover(facts), judge_reports(facts),
+          judge_messages(facts), judge_recovery(facts, judgement.counts)}) {
         if (judgement.violation.empty()) judgement.violation = violation;
     }
     return judgement;
