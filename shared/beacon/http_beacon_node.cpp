@@ -110,6 +110,7 @@ private:
     std::optional<Slot> gloas_from_;         // by the node's own fork schedule
     std::optional<SteadyTime> told_of_malformed_events_;
     SteadyTime full_blocks_until_{SteadyTime::min()};  // reading blinded ones has failed
+    bool blinded_timed_out_{false};                    // the last request for one did, and the full block came
 
     template <class T>
     Task<Result<T>> ask(const char* path, Result<T> (*decode)(std::string_view), SteadyTime deadline);
@@ -461,17 +462,24 @@ Task<Result<ProducedBlock>> HttpBeaconNode::produce_block(BlockRequest request, 
 // proxy, or Nimbus from Gloas on, responds to the other route with the same 404.
 Task<Result<ChainBlock>> HttpBeaconNode::block(std::string block_id, SteadyTime deadline) {
     constexpr Duration kFullBlocksFor = std::chrono::minutes{10};
-    bool is_missing = false;
+    const bool timed_out_before = blinded_timed_out_;
+    std::optional<ErrorCode> blinded_error;
     if (const SteadyTime now = clock_.steady(); now >= full_blocks_until_) {
         // A proxy may never respond on this route.
         const SteadyTime halfway = now + (deadline - now) / 2;
         Result<ChainBlock> blinded = co_await read_block(block_id, true, halfway);
-        if (blinded) co_return blinded;
-        is_missing = blinded.error().code == ErrorCode::kNotFound;
-        if (!is_missing) full_blocks_until_ = clock_.steady() + kFullBlocksFor;
+        if (blinded) {
+            blinded_timed_out_ = false;
+            co_return blinded;
+        }
+        blinded_error = blinded.error().code;
     }
     Result<ChainBlock> full = co_await read_block(std::move(block_id), false, deadline);
-    if (full && is_missing) full_blocks_until_ = clock_.steady() + kFullBlocksFor;
+    if (full && blinded_error) {
+        // A timeout may be a stall of the whole node, unless it repeats after the node has responded.
+        blinded_timed_out_ = blinded_error == ErrorCode::kTimeout;
+        if (!blinded_timed_out_ || timed_out_before) full_blocks_until_ = clock_.steady() + kFullBlocksFor;
+    }
     // This route is no better.
     if (!full && full.error().http_status != 0) full_blocks_until_ = SteadyTime::min();
     // From Gloas on, blocks have no payload.

@@ -8,8 +8,8 @@ from harness import clock, http_json, simulation
 from harness.cluster import Instance, Primary
 from harness.http_server import Handler, Server
 from harness.pair import ARMED, Secondary
-from harness.processes import free_port
-from harness.rig import FEE_RECIPIENT, NO_DETECTION, RigTest
+from harness.processes import free_port, wait_until
+from harness.rig import FEE_RECIPIENT, NO_DETECTION, TIMEOUT, RigTest
 
 TOKEN = "0123456789abcdef" * 4
 KEY_SYNC = "/v1/keymanager/letters"
@@ -138,6 +138,15 @@ class BlocksTest(RigTest):
         for slot in self.slots_of(3)[4:]:
             score = self.after(slot)
             self.assertEqual(score.included, score.due, slot)
+
+    def test_one_slow_response_selects_a_full_block_only_once(self) -> None:
+        self.chain.time.wait_slot(self.slots_of(2).start)
+        self.requests.clear()
+        self.hanging.add("/blinded_blocks/")
+        wait_until(lambda: any("/blinded_blocks/" in path for path in self.requests), TIMEOUT, "a request for a block")
+        self.hanging.clear()
+        self.assertEqual(self.reads_in(3), {"blinded_blocks": [1] * 8, "blocks": []})
+        self.assert_inclusion_is_seen(2)
 
     def test_a_proxy_may_block_the_route_for_a_while(self) -> None:
         self.blocked.add("/blinded_blocks/")
