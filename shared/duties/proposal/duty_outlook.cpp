@@ -48,7 +48,8 @@ Task<SteadyTime> DutyOutlook::update() {
 }
 
 void DutyOutlook::forget_before(Epoch epoch) {
-    known_.erase(known_.begin(), known_.lower_bound(epoch));
+    // The proposal of an epoch's last slot ends at the same moment, and must still find its duty.
+    std::erase_if(known_, [epoch](const auto& entry) { return entry.first + 1 < epoch; });
     refetching_.forget_before(epoch);
     unknown_.forget_before(epoch);
     asked_all_.erase(asked_all_.begin(), asked_all_.lower_bound(epoch));
