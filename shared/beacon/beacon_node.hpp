@@ -67,6 +67,9 @@ public:
     // kRefused.
     virtual Task<Result<BlockReceipt>> publish_block(std::shared_ptr<const SignedBlock> block, SteadyTime deadline) = 0;
     virtual Task<Result<void>> publish_envelope(std::shared_ptr<const SignedEnvelope> envelope, SteadyTime deadline) = 0;
+    // The unsigned envelope of the payload that this node has built for `block`. kNotFound if it has none, or after `slot`.
+    virtual Task<Result<ethereum::schema::Object>> payload_envelope(Slot slot, ethereum::ForkName fork, Root block,
+                                                                    SteadyTime deadline) = 0;
     virtual Task<Result<ChainBlock>> block(std::string block_id, SteadyTime deadline) = 0;
     virtual Task<Result<Aggregate>> aggregate(Slot slot, CommitteeIndex committee, Root data_root, SteadyTime deadline) = 0;
     virtual Task<Result<Refusals>> publish_aggregates(std::shared_ptr<const std::string> body, ethereum::ForkName fork,

@@ -58,6 +58,8 @@ public:
     Task<Result<ProducedBlock>> produce_block(BlockRequest request, SteadyTime deadline) override;
     Task<Result<BlockReceipt>> publish_block(std::shared_ptr<const SignedBlock> block, SteadyTime deadline) override;
     Task<Result<void>> publish_envelope(std::shared_ptr<const SignedEnvelope> envelope, SteadyTime deadline) override;
+    Task<Result<ethereum::schema::Object>> payload_envelope(Slot slot, ethereum::ForkName fork, Root block,
+                                                            SteadyTime deadline) override;
     Task<Result<ChainBlock>> block(std::string block_id, SteadyTime deadline) override;
 
     Task<Result<Aggregate>> aggregate(Slot slot, CommitteeIndex committee, Root data_root, SteadyTime deadline) override;
@@ -526,13 +528,24 @@ Task<Result<BlockReceipt>> HttpBeaconNode::publish_block(std::shared_ptr<const S
 
 Task<Result<void>> HttpBeaconNode::publish_envelope(std::shared_ptr<const SignedEnvelope> envelope, SteadyTime deadline) {
     net::HttpRequest request = post_of_fork("/eth/v1/beacon/execution_payload_envelopes", envelope->fork);
-    request.headers.push_back({"eth-blob-data-included", "true"});
+    request.headers.push_back({"eth-blob-data-included", envelope->with_blobs ? "true" : "false"});
     const std::string path = request.url;
     const Result<BlockReceipt> receipt = co_await publish_object(std::move(request), *envelope, deadline);
     if (!receipt) co_return receipt.error();
     if (receipt.value() == BlockReceipt::kTaken) co_return success();
     co_return with_context(link_.context(path),
                            failure(ErrorCode::kRefused, "status 202: broadcast, but failed the node's validation"));
+}
+
+Task<Result<ethereum::schema::Object>> HttpBeaconNode::payload_envelope(Slot slot, ForkName fork, Root block,
+                                                                        SteadyTime deadline) {
+    const std::string path = "/eth/v1/validator/execution_payload_envelopes/" + to_string(slot) + "/" + to_hex(block);
+    if (!types_) co_return no_types(path);
+    const Result<net::HttpResponse> response = co_await ask_either(path, deadline);
+    if (!response) co_return response.error();
+    auto decode = [&response, types = types_, fork] { return decode_envelope(response.value(), types->of(fork)); };
+    Result<ethereum::schema::Object> envelope = co_await offload(options_.workers, std::move(decode), kProposalUrgency);
+    co_return link_.decoded(path, std::move(envelope));
 }
 
 // Aggregates, sync committees and payload attestations.

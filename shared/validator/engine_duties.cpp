@@ -166,6 +166,8 @@ EngineDuties::EngineDuties(const duties::DutyParts& parts, protection::QuorumCli
                 [this](Slot slot) { return proposer_at(slot); },
                 [this](const Root& block) { return heads_.slot(block, parts_.nodes.fit_count(), parts_.nodes.threshold()); },
                 observers.on_duty},
+      payload_recovery_{parts_, proposal_, [this](Slot slot) { return outlook_.proposer_at(slot); }, options.proposal.workers,
+                        observers.on_duty},
       disputes_{parts_, quorum},
       live_chain_{parts_, quorum, [&validators](ValidatorIndex index) { return validators.is_active(index); }},
       attestation_{parts_,
@@ -361,6 +363,8 @@ std::vector<EngineDuties::SlotTask> EngineDuties::tasks_of(Slot slot) {
     };
     add("block", proposal_.perform(slot));
     add("attestations", attestation_.perform(slot));
+    // One node of a distributed validator cannot sign alone.
+    if (!cluster_) add("payload recovery", payload_recovery_.perform(slot));
     add("sync committee messages", sync_.perform(slot));
     add("aggregates", aggregation_.perform(slot));
     add("payload attestations", payload_attestation_.perform(slot));
@@ -371,7 +375,10 @@ bool EngineDuties::idle() const {
     return proposal_.idle() && attestation_.idle() && sync_.idle() && aggregation_.idle() && payload_attestation_.idle();
 }
 
-void EngineDuties::begin_no_more() { proposal_.look_no_more(); }
+void EngineDuties::begin_no_more() {
+    proposal_.look_no_more();
+    payload_recovery_.stop();
+}
 
 Task<void> EngineDuties::join() { return attestation_.catch_up().join(); }
 

@@ -14,6 +14,7 @@
 #include "shared/duties/cross_check/duty_cross_check.hpp"
 #include "shared/duties/proposal/duty_outlook.hpp"
 #include "shared/duties/proposal/external_builders.hpp"
+#include "shared/duties/proposal/payload_recovery.hpp"
 #include "shared/duties/proposal/preparation_sender.hpp"
 #include "shared/duties/proposal/proposal_duty.hpp"
 #include "shared/duties/proposal/proposer_preparation.hpp"
@@ -127,6 +128,7 @@ private:
     KnownHeads heads_;
     duties::ExternalBuilders builders_;
     duties::ProposalDuty proposal_;
+    duties::PayloadRecovery payload_recovery_;
     duties::DisputeWatch disputes_;
     duties::LiveChain live_chain_;
     duties::AttestationDuty attestation_;

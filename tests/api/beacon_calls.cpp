@@ -251,6 +251,16 @@ private:
         const auto sent = std::make_shared<const SignedEnvelope>(std::move(envelope));
         const auto publish_envelope = co_await node_.publish_envelope(sent, soon());
         print("publish_envelope", publish_envelope);
+
+        const auto kept = co_await node_.payload_envelope(Slot{1}, ForkName::kGloas, Root{}, soon());
+        print("payload_envelope", kept);
+        SignedEnvelope bare;
+        bare.fork = ForkName::kGloas;
+        bare.with_blobs = false;
+        bare.object = sample(types_->of(bare.fork).signed_execution_payload_envelope);
+        const auto bare_sent = std::make_shared<const SignedEnvelope>(std::move(bare));
+        const auto publish_bare = co_await node_.publish_envelope(bare_sent, soon());
+        print("publish_envelope", publish_bare);
     }
 
     // How many there were of each kind.

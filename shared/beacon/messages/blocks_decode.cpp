@@ -63,6 +63,11 @@ Result<ProducedBlock> decode_produced_block(net::HttpResponse response, const Bl
     return block;
 }
 
+Result<ethereum::schema::Object> decode_envelope(const net::HttpResponse& response, const BlockTypes& types) {
+    HOLDFAST_TRY(const ResponseReader reader, ResponseReader::read(response));
+    return reader.object(types.execution_payload_envelope);
+}
+
 Result<ChainBlock> decode_chain_block(const net::HttpResponse& response, const ethereum::TypeTable& types, bool blinded) {
     HOLDFAST_TRY(const ResponseReader reader, ResponseReader::read(response));
     ChainBlock block;

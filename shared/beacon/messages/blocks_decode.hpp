@@ -16,5 +16,8 @@ namespace holdfast::beacon {
 // `blinded`: the response is from the route for blinded blocks, where some clients serve ordinary blocks from Gloas on.
 [[nodiscard]] Result<ChainBlock> decode_chain_block(const net::HttpResponse& response, const ethereum::TypeTable& types,
                                                     bool blinded = false);
+// `types` must be of Gloas or later.
+[[nodiscard]] Result<ethereum::schema::Object> decode_envelope(const net::HttpResponse& response,
+                                                               const ethereum::BlockTypes& types);
 
 }  // namespace holdfast::beacon

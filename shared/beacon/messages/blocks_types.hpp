@@ -61,8 +61,11 @@ struct SignedBlock : SignedObject {
 // The outcome for a block that the node does not reject. kSentOn (202): the block was broadcast but is not in the node's
 // database. This happens for builder blocks that the relay publishes and, with some clients, for blocks that are already known.
 enum class BlockReceipt { kTaken, kSentOn };
-// POST /eth/v1/beacon/execution_payload_envelopes: signed_envelope_contents
-struct SignedEnvelope : SignedObject {};
+// POST /eth/v1/beacon/execution_payload_envelopes: signed_envelope_contents, or signed_execution_payload_envelope for the node
+// that has built the payload and kept its blobs
+struct SignedEnvelope : SignedObject {
+    bool with_blobs{true};
+};
 
 // GET /eth/v1/beacon/blinded_blocks/{block_id} or /eth/v2/beacon/blocks/{block_id}
 struct ChainBlock {

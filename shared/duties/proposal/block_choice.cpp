@@ -121,14 +121,14 @@ bool is_from_builder(const ProducedBlock& block) {
     return is_gloas(block) ? field(bid_of(block), {"builder_index"}).as_uint() != kSelfBuilt : block.blinded;
 }
 
-std::string wrong_in_envelope(const ProducedBlock& block) {
-    const Part message = block.block();
-    const Part bid = bid_of(block);
-    const Part envelope = envelope_of(block);
+std::string wrong_in_envelope(const ProducedBlock& block) { return wrong_in_envelope(block.block(), envelope_of(block)); }
+
+std::string wrong_in_envelope(const Part& message, const Part& envelope) {
+    const Part bid = field(message, {"body", "signed_execution_payload_bid", "message"});
     const auto root = [](const Part& part, std::initializer_list<std::string_view> path) {
         return field(part, path).as_bytes<Root>();
     };
-    if (is_from_builder(block)) return "it has both a locally built payload and a builder bid";
+    if (field(bid, {"builder_index"}).as_uint() != kSelfBuilt) return "it has both a locally built payload and a builder bid";
     if (field(envelope, {"builder_index"}).as_uint() != kSelfBuilt) return "its payload is not marked as self-built";
     if (root(envelope, {"beacon_block_root"}) != hash_tree_root(*message.type, message.bytes)) {
         return "its payload belongs to another block";

@@ -57,6 +57,8 @@ struct BlockVerdict {
 
 // From Gloas on: the payload that came with the block must be the one that its bid promises. Empty if it is.
 [[nodiscard]] std::string wrong_in_envelope(const beacon::ProducedBlock& block);
+// The same for a block and an envelope that came separately.
+[[nodiscard]] std::string wrong_in_envelope(const ethereum::schema::Part& message, const ethereum::schema::Part& envelope);
 
 // A builder made the payload, or promises it.
 [[nodiscard]] bool is_from_builder(const beacon::ProducedBlock& block);

@@ -170,6 +170,7 @@ Task<void> ProposalDuty::propose(WorkPtr work) {
     if (!chosen) co_return;
     const std::optional<Signature> signature = co_await sign(*work);
     if (!signature) co_return;
+    signed_ = work->duty.slot;
     Agreement::WaitForInclusion wait_for_inclusion = [this, work](SteadyTime until) { return wait_for_block(work, until); };
     const bool to_publish = co_await parts_.agreement->block_contents(*work, std::move(wait_for_inclusion));
     if (to_publish) {

@@ -46,6 +46,16 @@ struct ProposalOptions {
     std::function<bool(Slot)> lacks_preferences{};
 };
 
+// Signs the envelope of the payload that belongs to the block of `duty`. `workers` may be null.
+Task<Result<Signature>> sign_envelope(const DutyParts& parts, beacon::ProposerDuty duty, ethereum::schema::Part envelope,
+                                      WorkerPool* workers);
+
+// A proposal for which no beacon node gave a usable block, although none was still working on its first request.
+struct RefusedBlock {
+    Slot slot;
+    std::string why;
+};
+
 class ProposalDuty {
 public:
     // `proposer_at`: our validator that proposes in a slot, if one does and the block is not known to be there.
@@ -73,6 +83,10 @@ public:
     [[nodiscard]] bool due_at(Slot slot) const;
     // Whether the block of `slot` is ours and may still reach the chain: one of us makes it, and has not failed yet.
     [[nodiscard]] bool to_come(Slot slot) const { return gave_up_ != slot && proposer_at_(slot).has_value(); }
+    // Whether this process has signed the block of `slot`, and so takes care of its payload.
+    [[nodiscard]] bool has_signed(Slot slot) const { return signed_ == slot; }
+    // The last refusal, until a node produces a block again. The requests go on while this instance is on duty.
+    [[nodiscard]] const std::optional<RefusedBlock>& refused() const { return refused_; }
     // Nothing is under way that would still ask, sign or publish.
     [[nodiscard]] bool idle() const { return performing_ == 0; }
     // Of the last day's proposals: misdirected fees, and optional parts of a request that a node rejected.
@@ -109,6 +123,8 @@ private:
     DutyObserver observer_;
     std::map<Slot, Randao> randaos_;
     ProposalProblems problems_;
+    std::optional<RefusedBlock> refused_;
+    std::optional<Slot> signed_;
     std::optional<Slot> published_;
     std::optional<Slot> gave_up_;
     std::size_t performing_{0};

@@ -146,15 +146,19 @@ Task<Result<Signature>> ProposalDuty::sign_payload(const Work& work) {
                           "beacon node " + std::to_string(work.best->node + 1) + " did not return the payload");
     }
     HOLDFAST_CO_TRY(parts_.agreement->check_payload(work));
-    const ethereum::schema::Part envelope = payload_envelope(work.best->block);
+    co_return co_await sign_envelope(parts_, work.duty, payload_envelope(work.best->block), options_.workers);
+}
+
+Task<Result<Signature>> sign_envelope(const DutyParts& parts, beacon::ProposerDuty duty, ethereum::schema::Part envelope,
+                                      WorkerPool* workers) {
     signing::Message message;
     message.kind = signing::MessageKind::kExecutionPayloadEnvelope;
     auto hash = [&envelope] { return hash_tree_root(*envelope.type, envelope.bytes); };
-    message.object_root = co_await offload(options_.workers, hash, kChosenBlockUrgency);
-    message.domain = parts_.domain_at(ethereum::kDomainBeaconBuilder, work.report.epoch);
+    message.object_root = co_await offload(workers, hash, kChosenBlockUrgency);
+    message.domain = parts.domain_at(ethereum::kDomainBeaconBuilder, parts.epoch_of(duty.slot));
     message.object.assign(envelope.bytes.begin(), envelope.bytes.end());
-    std::vector<PublicKey> keys{work.duty.key};
-    const SignedAll all = co_await sign_with_all(parts_.door, std::move(message), std::move(keys), signing::Urgency::kBlock);
+    std::vector<PublicKey> keys{duty.key};
+    const SignedAll all = co_await sign_with_all(parts.door, std::move(message), std::move(keys), signing::Urgency::kBlock);
     if (all.made.empty()) co_return failure(ErrorCode::kUnavailable, all.why_not);
     co_return all.made.front().signature;
 }

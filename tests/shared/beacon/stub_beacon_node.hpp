@@ -19,6 +19,10 @@ public:
     Task<Result<void>> publish_envelope(std::shared_ptr<const SignedEnvelope> /*envelope*/, SteadyTime /*deadline*/) override {
         co_return unsupported();
     }
+    Task<Result<ethereum::schema::Object>> payload_envelope(Slot /*slot*/, ethereum::ForkName /*fork*/, Root /*block*/,
+                                                            SteadyTime /*deadline*/) override {
+        co_return unsupported();
+    }
     Task<Result<BlockHeader>> block_header(std::string /*block_id*/, SteadyTime /*deadline*/) override {
         co_return unsupported();
     }
