@@ -104,6 +104,7 @@ void performance_fields(json::Fields& fields, Performance& performance) {
     fields.required("disputed", performance.disputed);
     fields.required("included", performance.progress.included);
     fields.omit_empty("some_included", performance.some_included);
+    fields.omit_empty("block_refused", performance.progress.block_refused);
     fields.required("signable_keys", performance.progress.signable_keys, json::kCount);
     fields.required("heads", performance.progress.heads, json::List{kRecentHeadJson, 256, "more than 256 heads"});
 }
@@ -216,6 +217,7 @@ Poll poll_of(const HealthDocument& document) {
     for (const CheckState& check : document.checks) {
         if (check.ok && check.is(Check::kBeaconNodes)) poll.recoveries[0] = check.since;
         if (check.ok && check.is(Check::kClock)) poll.recoveries[1] = check.since;
+        if (check.ok && check.is(Check::kExecutionClients)) poll.recoveries[2] = check.since;
     }
     return poll;
 }

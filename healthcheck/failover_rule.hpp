@@ -45,7 +45,9 @@ enum class FailoverRule : std::uint8_t {
     kLateNodesAreWorse,
     kPoorOutcomeStartsTrial,
     kTrialsBackOff,
-    kLast = kTrialsBackOff,
+    kRefusedBlockMovesDuty,
+    kSharedRefusalBacksOff,
+    kLast = kSharedRefusalBacksOff,
 };
 
 }  // namespace holdfast::healthcheck

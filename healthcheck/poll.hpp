@@ -12,8 +12,8 @@ namespace holdfast::healthcheck {
 
 struct Poll {
     enum class Outcome : std::uint8_t { kAnswered, kRefused, kSilent };
-    // Since when its beacon nodes have been usable, and its clock right. A restart changes both.
-    using Recoveries = std::array<WallTime, 2>;
+    // Since when its beacon nodes have been usable, its clock right, and its execution clients working. A restart changes all.
+    using Recoveries = std::array<WallTime, 3>;
 
     Outcome outcome{Outcome::kSilent};
     // Valid with kAnswered.

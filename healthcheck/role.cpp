@@ -67,7 +67,7 @@ void Role::on_poll(const Poll& poll, SteadyTime now) {
     if (poll.outcome == Poll::Outcome::kAnswered || !comparison_.is_split()) peer_branch_chosen_ = poll.branch_chosen;
     if (!comparison_.is_split()) branch_chosen_ = false;
     failback_.observe(poll, comparison_, now);
-    history_.observe(comparison_, on_duty(), poll.holds_duty());
+    history_.observe(comparison_, on_duty(), poll.holds_duty(), now);
     if (poll.on_duty && std::exchange(awaits_reason_, false)) history_.on_move(poll.last_move, false, now);
     apply_rules(now);
 }

@@ -295,14 +295,17 @@ std::string action_line(const Problem& cause) {
 }  // namespace
 
 bool standby_would_miss_duties(const StatusDocument& status) {
-    const auto refuses = [](const Problem& problem) { return problem.code == health::ProblemCode::kNodeRefusesMessages; };
+    const auto refuses = [](const Problem& problem) {
+        return problem.code == health::ProblemCode::kNodeRefusesMessages || problem.code == health::ProblemCode::kBlockRefused;
+    };
     const std::vector<Problem> found =
         status.health.on_duty ? status.other_problems.value_or(std::vector<Problem>{}) : find_own_problems(status);
     if (std::ranges::any_of(found, refuses)) return true;
     const std::optional<HealthSummary> standby = summary_on_standby(status);
     return standby && std::ranges::any_of(standby->checks, [](const CheckState& check) {
                return !check.ok && !check.planned_until &&
-                      (check.is(Check::kDuties) || check.is(Check::kAllDuties) || check.is(Check::kLastDuties));
+                      (check.is(Check::kDuties) || check.is(Check::kAllDuties) || check.is(Check::kLastDuties) ||
+                       check.is(Check::kExecutionClients));
            });
 }
 

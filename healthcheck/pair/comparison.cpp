@@ -114,7 +114,11 @@ Deficit find_deficit(const Performance& one, const Performance& other, bool is_b
 }
 
 Standing own_standing(const Performance& performance) {
-    return {{}, performance.losing_duties, !performance.able, performance.progress.included, performance.some_included};
+    const validator::Progress& progress = performance.progress;
+    Standing standing{{}, performance.losing_duties, !performance.able, progress.included, performance.some_included};
+    standing.block_refused = progress.block_refused;
+    standing.has_proposed = !progress.heads.empty() && progress.heads.front().own;
+    return standing;
 }
 
 std::string name_head(const HeadList& heads) {

@@ -47,6 +47,8 @@ struct Standing {
     bool late_since_move{false};  // likewise, counting only the blocks that both have followed since duty last moved
     bool outdated{false};         // its fee recipients differ from the other's, and it cannot update them
     bool accepted{false};         // the branches differ, and the operator has accepted only this one
+    bool block_refused{false};    // Progress::block_refused
+    bool has_proposed{false};     // its head is its own block
     std::string
         shortfall{};  // it has fewer signable keys or blocks at this moment; unlike `deficit`, this need not have lasted
 };

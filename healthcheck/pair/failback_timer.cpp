@@ -22,7 +22,7 @@ void FailbackTimer::observe(const Poll& poll, const Comparison& comparison, Stea
 
 void FailbackTimer::on_takeover(Reason reason, bool planned, SteadyTime now) {
     restart();
-    const bool is_try = reason == Reason::kLosesDuties || reason == Reason::kLate;
+    const bool is_try = reason == Reason::kLosesDuties || reason == Reason::kLate || reason == Reason::kBlockRefused;
     const bool waits = is_try && in_force(FailoverRule::kFailbackWaitsForRepair);
     repair_wait_until_ = waits ? now + times_.failback_after_try : SteadyTime{};
     if (planned) return;

@@ -24,7 +24,10 @@ bool MoveHistory::Record::observe(const Standing& standing, bool on_duty, bool o
     return works;
 }
 
-void MoveHistory::observe(const Comparison& comparison, bool we_are_on_duty, bool peer_is_on_duty) {
+void MoveHistory::observe(const Comparison& comparison, bool we_are_on_duty, bool peer_is_on_duty, SteadyTime now) {
+    if ((we_are_on_duty ? comparison.ours : comparison.peer).has_proposed) both_refused_until_ = {};
+    if (comparison.ours.block_refused && comparison.peer.block_refused && in_force(FailoverRule::kSharedRefusalBacksOff))
+        both_refused_until_ = now + 2 * std::max(times_.failback_after, kTryPauseMin);
     const bool ours_work = ours_.observe(comparison.ours, we_are_on_duty, peer_is_on_duty);
     const bool theirs_work = peer_.observe(comparison.peer, peer_is_on_duty, we_are_on_duty);
     keys_differ_ = comparison.ours.deficit.kind == Deficit::Kind::kKeys || comparison.peer.deficit.kind == Deficit::Kind::kKeys;
@@ -60,7 +63,8 @@ Precedents MoveHistory::precedents(bool we_are_on_duty, SteadyTime now) const {
             .both_tried = tries_ >= kFreeTries,
             .keys_differed_in_try = keys_differed_in_try_,
             .impairment_accepted = (we_are_on_duty ? ours_ : peer_).impairment_accepted,
-            .last_try_on_one_branch = last_try_on_one_branch_};
+            .last_try_on_one_branch = last_try_on_one_branch_,
+            .both_refused = now < both_refused_until_};
 }
 
 }  // namespace holdfast::healthcheck

@@ -14,7 +14,7 @@ public:
     explicit MoveHistory(const FailoverTimes& times) : times_{times} {}
 
     // Call with each comparison.
-    void observe(const Comparison& comparison, bool we_are_on_duty, bool peer_is_on_duty);
+    void observe(const Comparison& comparison, bool we_are_on_duty, bool peer_is_on_duty, SteadyTime now);
     void on_move(Reason reason, bool to_us, SteadyTime now);
     // Without `failback_due`.
     [[nodiscard]] Precedents precedents(bool we_are_on_duty, SteadyTime now) const;
@@ -33,6 +33,7 @@ private:
     Record peer_;
     std::uint32_t tries_{0};  // since attestations last reached the chain
     SteadyTime next_try_{};
+    SteadyTime both_refused_until_{};
     bool both_stuck_{false};
     bool across_branches_{false};
     bool keys_differ_{false};

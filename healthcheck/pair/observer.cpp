@@ -49,6 +49,7 @@ Performance PairObserver::own_performance() const {
 Performance PairObserver::own_performance_beside(const std::optional<Performance>& peer, bool peer_on_duty) const {
     Performance ours = own_performance();
     if (!peer_on_duty || (peer && peer->able && peer->losing_duties.empty())) return ours;
+    if (ours.progress.execution_suspected) ours.losing_duties = "its execution client may have a fault too";
     for (const validator::HealthCheck& check : duty_.checks()) {
         if (check.ok) continue;
         ours.able = ours.able && check.impact() != Impact::kUnable;

@@ -32,6 +32,7 @@ enum class Reason : std::uint8_t {
     kBranchBackoff,
     kFewerBlocks,
     kStandbyFails,
+    kBlockRefused,
     kLosesDuties,
     kFewerKeys,
     kStandbyWorse,

@@ -34,6 +34,7 @@ constexpr std::array kRuleRows{
     RuleRow{Reason::kBranchBackoff, "branch_backoff", Step::kStay},
     RuleRow{Reason::kFewerBlocks, "fewer_blocks", Step::kMove},
     RuleRow{Reason::kStandbyFails, "standby_fails", Step::kStay},
+    RuleRow{Reason::kBlockRefused, "block_refused", Step::kMove},
     RuleRow{Reason::kLosesDuties, "loses_duties", Step::kMove},
     RuleRow{Reason::kFewerKeys, "fewer_keys", Step::kMove},
     RuleRow{Reason::kStandbyWorse, "standby_worse", Step::kStay},
@@ -60,6 +61,12 @@ bool handover_failed(const PairView& view) {
 // An instance that failed its try cannot show on standby that it has recovered. Keys that only it can sign for are worth
 // another try, unless it had those in the last one too.
 bool more_keys_count(const Precedents& past) { return !past.standby_failed || (past.may_try && !past.keys_differed_in_try); }
+
+// The instance on duty gets no block for this slot, and the standby may.
+bool standby_would_propose(const PairView& view) {
+    const Standing& standby = view.standby();
+    return view.active().block_refused && !view.past.both_refused && !standby.outdated && !standby.deficit.misses_duties();
+}
 
 }  // namespace
 
@@ -112,6 +119,7 @@ Reason decide(const PairView& view) {
     if (across && !(standby.has_newer_head && (past.may_try || past.last_try_on_one_branch))) return kBranchBackoff;
     if (deficit == Deficit::Kind::kBlocks) return kFewerBlocks;
     if (standby.behind || !standby.loses.empty()) return kStandbyFails;
+    if (acts && !across && standby_would_propose(view) && in_force(Rule::kRefusedBlockMovesDuty)) return kBlockRefused;
     if (may_try && !active.loses.empty() && in_force(Rule::kPoorOutcomeStartsTrial)) return kLosesDuties;
     if (deficit == Deficit::Kind::kKeys && more_keys_count(past)) return kFewerKeys;
     if (is_worse(standby)) return kStandbyWorse;

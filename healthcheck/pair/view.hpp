@@ -50,6 +50,7 @@ struct Precedents {
     bool impairment_accepted{false};  // the instance on duty was already impaired when it got duty
     bool failback_due{false};
     bool last_try_on_one_branch{false};  // its backoff says nothing about which branch is better
+    bool both_refused{false};            // the nodes of both instances have recently refused the same block
 };
 
 struct PairView {

@@ -29,10 +29,11 @@ constexpr Duration kFirstResponses = std::chrono::seconds{3};
 constexpr Duration kStepTime = std::chrono::seconds{30};
 constexpr std::array<std::int64_t, 3> kDaysLeft{1, 7, 30};  // each is notified once
 
-// Nothing while the node is in use, or has not been judged.
+// Nothing while the node is healthy, or has not been judged. A fault that it reports itself explains the others.
 std::optional<Code> fault_of(const beacon::NodeState& node) {
     using enum beacon::Fitness;
     if (node.removed) return std::nullopt;
+    if (node.execution == beacon::ExecutionFault::kConfirmed) return Code::kExecutionOffline;
     switch (node.fitness) {
         case kOptimistic: return Code::kExecutionOffline;
         case kUnreachable: return Code::kNodeDown;
@@ -135,7 +136,8 @@ private:
     void add_to_check(Problem& problem) const {
         const std::optional<Check> check = row_of(problem.code).check;
         if (check == Check::kProtectors) problem.value = list_unavailable_protectors();
-        if (check == Check::kBeaconNodes) append_sentence(problem.detail, describe_node_faults(status_.beacon_nodes));
+        if (check == Check::kBeaconNodes || check == Check::kExecutionClients)
+            append_sentence(problem.detail, describe_node_faults(status_.beacon_nodes));
         // Each halt needs a decision of its own.
         if (check == Check::kHalts) problem.revision = std::to_string(std::hash<std::string>{}(problem.detail));
         if (check == Check::kLockedOut) problem.expected = facts_.restart_bound_applies;

@@ -38,6 +38,10 @@ void set_effects(const StatusDocument& status, std::vector<Problem>& problems) {
         const health::ProblemRow& row = row_of(problem.code);
         const bool at_standby = !standby.empty() && problem.machine == standby;
         problem.effect = at_standby ? std::min(row.effect, Effect::kNoSpare) : row.effect;
+        // While the beacon nodes are usable, attestations go on.
+        if (problem.code == ProblemCode::kExecutionOffline &&
+            problem.id.ends_with(health::row_of(Check::kExecutionClients).name))
+            problem.effect = std::min(problem.effect, Effect::kSomeLost);
         // The other instance may reach a quorum, and have taken over.
         if (problem.code == ProblemCode::kNoQuorum && other_is_unreachable)
             problem.effect = std::min(problem.effect, Effect::kUnknown);

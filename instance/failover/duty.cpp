@@ -26,6 +26,8 @@ healthcheck::DrainView EngineDuty::drain_view() const {
     view.slot = engine_.slots()->slot_at(clock_.now());
     view.duties_under_way = !engine_.idle();
     view.next_proposal = engine_.upcoming().next_proposal;
+    // Only the other instance can still propose.
+    if (progress().block_refused) return {view.slot, false, {}};
     // A beacon node that is shutting down may accept requests without responding. The other instance can still perform the
     // duties that wait for it, except a block that may already be signed.
     const auto responds = [](const beacon::NodeState& node) { return node.fitness == beacon::Fitness::kFit && !node.slow; };

@@ -166,7 +166,12 @@ std::vector<NodeState> BeaconNodes::states() const {
         result[i].isolated = set.isolated(i);
         result[i].no_peers = set.seen[i].responds && set.seen[i].peers.lost();
         result[i].refuses_duties = set.seen[i].responds && set.seen[i].refuses_duties;
-        if (set.seen[i].responds && result[i].fitness != Fitness::kForeign) result[i].verified_slot = set.seen[i].verified;
+        if (set.seen[i].responds && result[i].fitness != Fitness::kForeign) {
+            result[i].verified_slot = set.seen[i].verified;
+            result[i].execution = set.judge.execution_fault(i);
+        }
+        if (result[i].execution == ExecutionFault::kConfirmed && result[i].fitness != Fitness::kOptimistic)
+            result[i].detail += "; it reports that its execution client is offline or not synced";
         if (fit(i) && result[i].isolated) result[i].detail += ", on a branch that too few other nodes follow";
     }
     return result;

@@ -15,6 +15,7 @@
 #include "shared/beacon/beacon_node.hpp"
 #include "shared/beacon/broadcast.hpp"
 #include "shared/beacon/clients/fork_warnings.hpp"
+#include "shared/beacon/execution_reports.hpp"
 
 namespace holdfast::beacon {
 
@@ -49,6 +50,8 @@ struct NodeState {
     // Why it is kFailing, if not because of errors.
     bool no_peers{false};
     bool refuses_duties{false};  // while it is syncing
+    // By its own reports, whatever its fitness. kNone while it does not respond to polls.
+    ExecutionFault execution{ExecutionFault::kNone};
 };
 
 // An event with the node it came from and when it was received.

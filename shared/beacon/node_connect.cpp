@@ -109,7 +109,7 @@ void adopt(NodeSet& set, const Connecting& state) {
     set.vote = state.vote;
     set.judge.set_threshold(state.vote.threshold());
     set.chain = state.vote.winner();
-    set.judge.set_optimistic_max(set.chain->spec.slot_duration() / 2);
+    set.judge.set_slot_duration(set.chain->spec.slot_duration());
     set.types = std::make_shared<const ethereum::TypeTable>(set.chain->spec);
     for (const auto& node : set.nodes) node->use_types(set.types);
     for (std::size_t i = 0; i < set.nodes.size(); ++i) {
@@ -129,7 +129,10 @@ void adopt(NodeSet& set, const Connecting& state) {
     std::ranges::stable_sort(order, [&](std::size_t a, std::size_t b) {
         return state.answers[a]->sync.head_slot > state.answers[b]->sync.head_slot;
     });
-    for (const std::size_t i : order) set.on_sync(i, state.answers[i]->sync);
+    for (const std::size_t i : order) {
+        set.judge.on_execution_report(i, state.answers[i]->sync, set.clock.steady());
+        set.on_sync(i, state.answers[i]->sync);
+    }
 }
 
 }  // namespace

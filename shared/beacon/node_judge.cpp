@@ -51,12 +51,18 @@ void NodeJudge::on_chain(std::size_t node, std::string difference) {
     it.polled = false;
     it.failed_uses = 0;
     it.lagging_polls = 0;
+    it.execution = {};
     it.chain = difference.empty() ? Chain::kOurs : Chain::kForeign;
     if (it.chain == Chain::kForeign) it.detail = "it is on another chain: " + std::move(difference);
     judge(it);
 }
 
-void NodeJudge::on_sync(std::size_t node, const SyncStatus& status, Slot now, bool late, SteadyTime at) {
+void NodeJudge::on_execution_report(std::size_t node, const SyncStatus& status, SteadyTime at) {
+    Node& it = nodes_[node];
+    if (it.chain == Chain::kOurs) it.execution.on_poll(status.is_optimistic || status.el_offline, at, slot_duration_);
+}
+
+void NodeJudge::on_sync(std::size_t node, const SyncStatus& status, Slot now, bool late) {
     Node& it = nodes_[node];
     if (it.chain != Chain::kOurs) return;
     it.poll_failure.reset();
@@ -64,8 +70,6 @@ void NodeJudge::on_sync(std::size_t node, const SyncStatus& status, Slot now, bo
     if (!it.polled || it.polled_head != status.head_slot) it.head_since = now;
     it.polled_head = status.head_slot;
     it.sync = status;
-    it.optimistic_since = status.is_optimistic ? std::optional{it.optimistic_since.value_or(at)} : std::nullopt;
-    it.stays_optimistic = it.optimistic_since && at - *it.optimistic_since >= optimistic_max_;
     it.slow = late;
     now_ = now;
     score(it, true);
@@ -99,8 +103,6 @@ void NodeJudge::on_head(std::size_t node, Slot slot, bool optimistic) {
     // A verified block says nothing about a later head.
     if (optimistic != it.sync.is_optimistic && slot >= it.sync.head_slot) {
         it.sync.is_optimistic = optimistic;
-        it.optimistic_since.reset();
-        it.stays_optimistic = false;
         judge(it);
     }
     if (optimistic || slot <= it.sync.head_slot) return;
@@ -209,21 +211,20 @@ bool NodeJudge::threshold_shares_head(std::size_t node) const {
     const std::uint64_t apart = lag_max(nodes_[node]);
     const auto shares = [&](const Node& other) {
         const bool near = other.sync.head_slot <= head + apart && head <= other.sync.head_slot + apart;
-        return believed(other) && !other.sync.el_offline && near;
+        return believed(other) && near;
     };
     return static_cast<std::size_t>(std::ranges::count_if(nodes_, shares)) >= threshold_;
 }
 
-// A node whose execution client is offline has a known reason to lag.
 bool NodeJudge::withstands_minority(std::size_t node) const {
     const Node& it = nodes_[node];
-    if (it.sync.el_offline || ahead_of(node).size() >= threshold_) return false;
+    if (ahead_of(node).size() >= threshold_) return false;
     return threshold_shares_head(node) || it.conflicting_head == it.sync.head_slot;
 }
 
 std::optional<std::size_t> NodeJudge::leader_to_compare(std::size_t node) const {
     const Node& it = nodes_[node];
-    if (!believed(it) || it.sync.el_offline || threshold_shares_head(node)) return std::nullopt;
+    if (!believed(it) || threshold_shares_head(node)) return std::nullopt;
     const std::vector<std::size_t> ahead = ahead_of(node);
     if (ahead.empty() || ahead.size() >= threshold_) return std::nullopt;
     return ahead.front();
@@ -238,12 +239,11 @@ std::string NodeJudge::lag_of(std::size_t node, Slot now) const {
         return "its head is at slot " + to_string(sync.head_slot) + ", but the local clock is at slot " + to_string(now);
     }
     const auto best = credible ? credible : best_head(node, std::nullopt);
-    const std::uint64_t allowed = sync.el_offline ? 0 : lag_max(nodes_[node]);
     // With a clock that is behind every head, none is credible and the best decides.
-    if (best && *best > sync.head_slot + allowed && !(credible && withstands_minority(node))) {
+    if (best && *best > sync.head_slot + lag_max(nodes_[node]) && !(credible && withstands_minority(node))) {
         return "its head is at slot " + to_string(sync.head_slot) + ", but another node is at slot " + to_string(*best);
     }
-    const bool stands_still = now > nodes_[node].head_since + 1 && !sync.el_offline;
+    const bool stands_still = now > nodes_[node].head_since + 1;
     const bool late = now > sync.head_slot + (stands_still ? limits_.sparse_slots_max : limits_.syncing_slots_max);
     if (sync.is_syncing && late && !somebody_vouches(sync.head_slot)) {
         return "it is syncing: its head is at slot " + to_string(sync.head_slot) + ", and the current slot is " +
@@ -277,15 +277,11 @@ void NodeJudge::judge(Node& node) {
         return set(Fitness::kFailing,
                    std::to_string(node.failed_uses) + " consecutive requests failed; last error: " + node.last_failure);
     }
-    if (node.sync.is_optimistic && (node.stays_optimistic || node.fitness != Fitness::kFit)) {
+    if (node.sync.is_optimistic && (node.execution.fault() == ExecutionFault::kConfirmed || node.fitness != Fitness::kFit)) {
         return set(Fitness::kOptimistic, "its execution client has not verified its head");
     }
     const std::size_t enough = node.fitness == Fitness::kFit ? 2 : 1;
-    if (node.lagging_polls >= enough) {
-        const bool by_execution = node.sync.el_offline;
-        return set(by_execution ? Fitness::kOptimistic : Fitness::kBehind,
-                   by_execution ? "its execution client is offline and " + node.lag : node.lag);
-    }
+    if (node.lagging_polls >= enough) return set(Fitness::kBehind, node.lag);
     set(Fitness::kFit, "head at slot " + to_string(node.sync.head_slot) + (node.slow ? ", slow to respond" : "") +
                            (node.sync.is_optimistic ? ", being verified" : ""));
 }

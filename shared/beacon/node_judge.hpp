@@ -6,9 +6,9 @@
 //   unreachable  it refused the last poll, or a poll timed out although the node was already known to be slow. Its chain is
 //                compared again before it is used: another node may have taken its address
 //   failing      its last poll got an error, or `failures_max` uses in a row failed: until its next good poll
-//   optimistic   has said so for `optimistic_max`; or its execution node is offline and its head is not the best. Some clients
-//                are optimistic during every block import. Such a node stays fit, but is not usable until a poll or a head
-//                event shows a verified head
+//   optimistic   says so, and ExecutionReports confirms the fault. Some clients are optimistic during every block import. Such
+//                a node stays fit, but is not usable until a poll or a head event shows a verified head. An offline execution
+//                client alone leaves a node fit: it can still attest
 //   behind       head more than `behind_slots_max` below the best head of the others, at two polls in a row (a block that came
 //                after empty slots is not everywhere at once); one that was out is fit again only one slot below it. Where
 //                every node says that it is syncing, none can vouch for the others: then more than `syncing_slots_max` behind
@@ -53,13 +53,15 @@ public:
     // The nodes that were not removed.
     [[nodiscard]] std::size_t count() const;
 
-    // How long a fit node may be optimistic; zero until set.
-    void set_optimistic_max(Duration duration) { optimistic_max_ = duration; }
+    // Zero until set.
+    void set_slot_duration(Duration duration) { slot_duration_ = duration; }
 
     // Genesis and spec were compared: `difference` says in what they differ from ours, empty if in nothing.
     void on_chain(std::size_t node, std::string difference);
-    // The answer to a poll, at time `at` in slot `now`. `late`: it took longer than a healthy node needs.
-    void on_sync(std::size_t node, const SyncStatus& status, Slot now, bool late = false, SteadyTime at = {});
+    // What a response to a poll says of the execution client. Comes before on_sync(), or before a failure that it leads to.
+    void on_execution_report(std::size_t node, const SyncStatus& status, SteadyTime at);
+    // The answer to a poll in slot `now`. `late`: it took longer than a healthy node needs.
+    void on_sync(std::size_t node, const SyncStatus& status, Slot now, bool late = false);
     // A poll, or the asking for genesis and spec, failed.
     void on_poll_failure(std::size_t node, const Error& error);
     // A head event.
@@ -80,6 +82,7 @@ public:
     [[nodiscard]] const std::string& detail(std::size_t node) const { return nodes_[node].detail; }
     [[nodiscard]] int score(std::size_t node) const { return nodes_[node].score; }
     [[nodiscard]] bool slow(std::size_t node) const { return nodes_[node].slow; }
+    [[nodiscard]] ExecutionFault execution_fault(std::size_t node) const { return nodes_[node].execution.fault(); }
     // As NodeState has it.
     [[nodiscard]] bool syncing(std::size_t node) const;
     [[nodiscard]] Slot head_slot(std::size_t node) const { return nodes_[node].sync.head_slot; }
@@ -103,8 +106,7 @@ private:
         bool ever_polled{false};
         bool slow{false};
         SyncStatus sync;
-        std::optional<SteadyTime> optimistic_since;  // the first optimistic poll since its last verified head
-        bool stays_optimistic{false};
+        ExecutionReports execution;
         Slot polled_head;
         Slot head_since;  // the clock's slot when a poll first showed `polled_head`
         std::size_t lagging_polls{0};
@@ -118,7 +120,7 @@ private:
     };
     Limits limits_;
     std::size_t threshold_{1};
-    Duration optimistic_max_{};
+    Duration slot_duration_{};
     std::vector<Node> nodes_;
     Slot now_;  // at the last poll
 

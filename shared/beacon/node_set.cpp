@@ -125,7 +125,7 @@ void NodeSet::warn_of_forks() {
 
 void NodeSet::on_sync(std::size_t node, const SyncStatus& status, Duration took) {
     const Fitness before = judge.fitness(node);
-    judge.on_sync(node, status, current_slot(), took >= kShortTimeout, clock.steady());
+    judge.on_sync(node, status, current_slot(), took >= kShortTimeout);
     report_change(node, before);
     if (judge.fitness(node) == Fitness::kFit && std::exchange(seen[node].away, false)) push(node, ReturnEvent{});
 }
@@ -161,7 +161,8 @@ Duration NodeSet::fair_wait() const {
 
 bool NodeSet::is_heard(std::size_t node) const {
     const std::optional<Slot>& head = seen[node].announced;
-    return judge.usable(node) && !judge.slow(node) && head && *head + 1 >= current_slot();
+    const bool healthy = judge.usable(node) && !judge.slow(node) && judge.execution_fault(node) == ExecutionFault::kNone;
+    return healthy && head && *head + 1 >= current_slot();
 }
 
 bool NodeSet::isolated(std::size_t node) const {

@@ -86,7 +86,7 @@ struct NodeSet {
     // What an answer may take: a twelfth of a slot, at least 250 ms.
     [[nodiscard]] Duration fair_wait() const;
 
-    // It is usable, and its events tell its heads.
+    // It is usable and reports no fault, and its events tell its heads.
     [[nodiscard]] bool is_heard(std::size_t node) const;
 
     // As BeaconNodes has them.

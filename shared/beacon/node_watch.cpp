@@ -151,6 +151,7 @@ Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
     if (!status.value().is_optimistic && (seen.verified == verified_before || seen.verified < status.value().head_slot))
         seen.verified = status.value().head_slot;
     const Duration took = set->clock.steady() - asked;
+    set->judge.on_execution_report(node, status.value(), set->clock.steady());
     PeerLoss& peers = set->seen[node].peers;
     peers.on_head(status.value().head_slot);
     if (peers.lost()) co_await check_peers(set, node);

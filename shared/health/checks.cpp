@@ -63,6 +63,12 @@ constexpr std::array kCheckRows{
              .passes = "all beacon nodes and this version of Holdfast support the upcoming forks",
              .stop = Stop{"Unknown fork", StopEnd::kOperator,
                           "The chain has reached a fork that this version or the beacon nodes do not support."}},
+    CheckRow{.id = Check::kExecutionClients,
+             .name = "execution_clients",
+             .impact = Impact::kLosesDuties,
+             .needs_beacon_nodes = true,
+             .passes = "the threshold needs no beacon node that has reported an optimistic head or an offline execution client "
+                       "for a quarter of the last two slots"},
     CheckRow{.id = Check::kLastDuties,
              .name = "last_duties",
              .impact = Impact::kLosesDuties,
@@ -92,8 +98,10 @@ constexpr std::array kCheckRows{
         .id = Check::kProposals,
         .name = "proposals",
         .impact = Impact::kImpaired,
+        .partial = Partial{Impact::kWarning, "the other instance has taken over a block that these beacon nodes refused"},
         .passes =
-            "the beacon nodes or the signer did not fail the last two blocks or payloads, or that was over four epochs ago"},
+            "the beacon nodes or the signer did not fail the last two blocks or payloads, or that was over four epochs ago, or "
+            "`beacon_nodes` or `execution_clients` has shown the cause since"},
     // One instance cannot distinguish a stuck node from empty slots. The two instances' heads are compared instead.
     CheckRow{.id = Check::kChainHead,
              .name = "chain_head",

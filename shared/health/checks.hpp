@@ -19,6 +19,7 @@ enum class Check : std::uint8_t {
     kDuties,
     kDutyLoop,
     kForks,
+    kExecutionClients,
     kLastDuties,
     kInclusion,
     kClock,

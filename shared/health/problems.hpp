@@ -48,6 +48,7 @@ enum class ProblemCode : std::uint8_t {
     kNodeLate,
     kBlocksLate,
     kNodeRefusesMessages,
+    kBlockRefused,
     kNoQuorum,
     kNoQuorumForBlocks,
     kLinkDown,

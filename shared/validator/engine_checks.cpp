@@ -84,14 +84,34 @@ void EngineChecks::on_report(const duties::SlotReport& report) {
 }
 
 std::vector<HealthCheck> EngineChecks::all() const {
-    return {check_nodes(), check_protectors(),  check_signer(), check_duties(),      check_all_duties(),
-            check_loop(),  check_last_duties(), check_clock(),  check_head_events(), check_forks()};
+    return {check_nodes(),       check_protectors(), check_signer(),           check_duties(),
+            check_all_duties(),  check_loop(),       check_last_duties(),      check_clock(),
+            check_head_events(), check_forks(),      check_execution_clients()};
 }
 
 HealthCheck EngineChecks::check_nodes() const {
     const std::size_t fit = parts_.nodes.fit_count();
     return {Check::kBeaconNodes, fit >= parts_.nodes.threshold(),
             of(fit, parts_.nodes.count()) + " synced, " + std::to_string(parts_.nodes.threshold()) + " needed"};
+}
+
+bool EngineChecks::needs_node_with(beacon::ExecutionFault fault) const {
+    std::size_t faulty = 0;
+    std::size_t sound = 0;
+    for (const beacon::NodeState& node : parts_.nodes.states()) {
+        if (node.execution >= fault) {
+            ++faulty;
+        } else if (node.fitness == beacon::Fitness::kFit) {
+            ++sound;
+        }
+    }
+    return faulty > 0 && sound < parts_.nodes.threshold();
+}
+
+HealthCheck EngineChecks::check_execution_clients() const {
+    if (!needs_node_with(beacon::ExecutionFault::kConfirmed))
+        return {Check::kExecutionClients, true, "no beacon node that is needed reports a fault of its execution client"};
+    return {Check::kExecutionClients, false, "too few beacon nodes have a working execution client"};
 }
 
 std::optional<WallTime> EngineChecks::end_of_protectors_wait() const {

@@ -37,6 +37,8 @@ public:
     void on_report(const duties::SlotReport& report);
 
     [[nodiscard]] std::vector<HealthCheck> all() const;
+    // Whether the threshold needs a node whose reports of its execution client are this bad or worse.
+    [[nodiscard]] bool needs_node_with(beacon::ExecutionFault fault) const;
 
 private:
     // When each fit node announced a slot's block, in the order in which they came. By the steady clock: a clock that was set
@@ -56,6 +58,7 @@ private:
     std::vector<Slot> last_event_;                 // of each node
 
     [[nodiscard]] HealthCheck check_nodes() const;
+    [[nodiscard]] HealthCheck check_execution_clients() const;
     // If all protectors run, and a quorum is only a matter of time.
     [[nodiscard]] std::optional<WallTime> end_of_protectors_wait() const;
     [[nodiscard]] HealthCheck check_protectors() const;

@@ -61,6 +61,18 @@ std::optional<OptionalPart> drop_optional_part(BlockRequest& request, const Erro
     return OptionalPart{"the builder boost factor", PreparationFault::kBuilderRejected};
 }
 
+bool has_no_usable_node(const beacon::BeaconNodes& nodes) {
+    for (std::size_t node = 0; node < nodes.size(); ++node) {
+        if (nodes.fit(node)) return false;
+    }
+    return true;
+}
+
+std::string why_no_block(const BlockChoice& choice) {
+    const std::string why = choice.why_not();
+    return why.empty() ? "no beacon node is synced, or none responded" : why;
+}
+
 std::string in_ether(beacon::Wei value) {
     char text[64];
     (void)std::snprintf(text, sizeof text, "%.6f ETH", static_cast<double>(value) / 1e18);
@@ -182,6 +194,10 @@ struct ProposalDuty::Choosing {
         if (choice.any_usable() && !choice.any_sound(newest_head())) return slot_start + cutoffs.without_sound_block;
         return slot_start + (choice.any_from_builder() ? cutoffs.with_builder_block : cutoffs.without_builder_block);
     }
+    // Apart from those to retries after an error.
+    [[nodiscard]] bool has_all_responses() const {
+        return asking.unresponsive() == 0 && (astray->empty() || asking.open() == 0);
+    }
     // Before the deadline, decides when every node has responded; after it, as soon as there is a block. While all blocks pay
     // the wrong fee recipient, it waits for the nodes that were resent the right one.
     [[nodiscard]] bool decided(SteadyTime now) const {
@@ -211,14 +227,18 @@ Task<void> ProposalDuty::choose(Work& work) {
         std::optional<NodeAnswer<ProducedBlock>> answer = co_await choosing.asking.next(step_end);
         if (!parts_.may_perform(work.duty.slot) || !proposer_at_(work.duty.slot)) co_return;
         if (answer) take(work, choosing, std::move(*answer));
+        // A node that fails at once gets a second request, and one that is optimistic for a moment gets the same time.
+        const SteadyTime now = parts_.clock.steady();
+        const bool had_time = now >= begun + options_.retry;
+        if (had_time && now < work.end && choosing.has_all_responses() && (answer || has_no_usable_node(parts_.nodes)))
+            note_refusal(work, choosing);
     }
     // After a late takeover the first block is taken, and no node was too slow.
     if (choosing.decided(parts_.clock.steady()) && begun < choosing.deadline()) warn_of_cutoff(work, choosing);
     std::optional<BlockChoice::Best> best = choosing.choice.take_best();
     work.report.decided = since_start_of(parts_, work.duty.slot);
     if (!best) {
-        const std::string why = choosing.choice.why_not();
-        work.report.miss(MissedReason::kNoBlock, 1, why.empty() ? "no beacon node is synced, or none responded" : why);
+        work.report.miss(MissedReason::kNoBlock, 1, why_no_block(choosing.choice));
         co_return;
     }
     // Other tasks take `work.best` to mean that the header is known.
@@ -268,6 +288,12 @@ void ProposalDuty::note_corrections(const Work& work, std::size_t node, BlockFau
         problems_.on_corrected(node, PreparationFault::kFeesBurned);
 }
 
+void ProposalDuty::note_refusal(const Work& work, const Choosing& choosing) {
+    if (choosing.choice.any_usable() || (refused_ && refused_->slot == work.duty.slot)) return;
+    refused_ = RefusedBlock{work.duty.slot, why_no_block(choosing.choice)};
+    log_warn("Slot {}: no beacon node has produced a block so far: {}", work.duty.slot.value, refused_->why);
+}
+
 void ProposalDuty::warn_of_cutoff(const Work& work, const Choosing& choosing) const {
     const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(since_start_of(parts_, work.duty.slot));
     for (std::size_t node = 0; node < parts_.nodes.size(); ++node) {
@@ -292,7 +318,10 @@ void ProposalDuty::take(Work& work, Choosing& choosing, NodeAnswer<ProducedBlock
     const std::optional<Address> paid = block.fork == parts_.fork_of(work.duty.slot) ? fee_recipient_of(block) : std::nullopt;
     const BlockVerdict verdict = choosing.choice.on_block(node, std::move(block));
     note_corrections(work, node, verdict.fault, paid);
-    if (choosing.choice.any_usable()) choosing.asking.settle();
+    if (choosing.choice.any_usable()) {
+        choosing.asking.settle();
+        refused_.reset();
+    }
     if (verdict.fault == BlockFault::kNone) return;
     // Handle each node's fault once: a retry returns the same block.
     if (!work.blamed.insert(node).second) return;

@@ -148,6 +148,7 @@ private:
     Task<void> choose(Work& work);
     void check_fees(Work& work, const BlockChoice::Best& best);
     void note_corrections(const Work& work, std::size_t node, BlockFault fault, const std::optional<Address>& paid);
+    void note_refusal(const Work& work, const Choosing& choosing);
     void warn_of_cutoff(const Work& work, const Choosing& choosing) const;
     void take(Work& work, Choosing& choosing, beacon::NodeAnswer<beacon::ProducedBlock> answer);
     Task<std::optional<Signature>> sign(Work& work);

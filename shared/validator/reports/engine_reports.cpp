@@ -12,6 +12,7 @@ namespace holdfast::validator {
 namespace {
 
 constexpr std::size_t kRecentMax = 64;
+constexpr std::uint64_t kRefusalShownEpochs = 3;
 
 distributed::Readiness readiness_of(const std::vector<HealthCheck>& checks) {
     distributed::Readiness readiness;
@@ -127,12 +128,30 @@ HealthCheck EngineReports::check_cluster(std::optional<WallTime> own_wait) const
     return check;
 }
 
+// A standby requests no blocks, so it cannot see a repair.
+std::optional<HealthCheck> EngineReports::check_refused_block() const {
+    const std::optional<duties::RefusedBlock>& refused = parts_.duties.proposal().refused();
+    if (!refused || refused->slot <= last_node_fault_ || sources_.node != nullptr) return std::nullopt;
+    const bool is_recent = current_epoch() <= parts_.nodes.spec().epoch_of(refused->slot) + kRefusalShownEpochs;
+    if (!is_recent || sources_.on_duty()) return std::nullopt;
+    return HealthCheck{.id = Check::kProposals,
+                       .detail = "slot " + to_string(refused->slot) + ": " + refused->why,
+                       .extent = Extent::kPartial,
+                       .problem = health::ProblemCode::kBlockRefused};
+}
+
 std::vector<HealthCheck> EngineReports::checks() const {
     std::vector<HealthCheck> all = checks_.all();
     std::ranges::move(sources_.safety.checks(), std::back_inserter(all));
-    const OutcomeChecks::Now now{parts_.slots.slot_at(parts_.clock.now()), sources_.on_duty(), sources_.heads.head_slot(),
-                                 preview_.expected()};
+    const Slot slot = parts_.slots.slot_at(parts_.clock.now());
+    const auto shows_node_fault = [](const HealthCheck& check) {
+        return !check.ok && (check.id == Check::kBeaconNodes || check.id == Check::kExecutionClients);
+    };
+    if (std::ranges::any_of(all, shows_node_fault)) last_node_fault_ = slot;
+    const OutcomeChecks::Now now{slot, sources_.on_duty(), sources_.heads.head_slot(), preview_.expected(), last_node_fault_};
     std::ranges::move(outcomes_.all(now, sources_.safety.inclusion().window()), std::back_inserter(all));
+    if (std::optional<HealthCheck> refusal = check_refused_block())
+        *std::ranges::find(all, Check::kProposals, &HealthCheck::id) = std::move(*refusal);
     // The doppelganger wait is no fault, but an operator must learn that an instance on duty does not attest.
     const auto waits = [&](const auto& watched) {
         const bool late = watched.second < current_epoch() || sources_.safety.doppelganger().cannot_check();
@@ -172,6 +191,11 @@ Progress EngineReports::progress() const {
     const Slot slot = parts_.slots.slot_at(parts_.clock.now());
     duty_keys_.update_seats(parts_.duties.sync_members(), parts_.nodes.spec().epoch_of(slot + 1));
     if (parts_.validators.known()) progress.duty_keys = duty_keys_.count(waits, without_signer, sources_.on_duty());
+    const std::optional<duties::RefusedBlock>& refused = parts_.duties.proposal().refused();
+    // The other nodes of a distributed validator supply the block.
+    progress.block_refused =
+        refused && refused->slot == slot && parts_.duties.proposal().due_at(slot) && sources_.node == nullptr;
+    progress.execution_suspected = checks_.needs_node_with(beacon::ExecutionFault::kSuspected);
     if (!sources_.on_duty()) return progress;
     const OutcomeWindow& window = sources_.safety.inclusion().window();
     progress.included = window.confirmed();

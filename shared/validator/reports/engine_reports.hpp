@@ -64,6 +64,7 @@ private:
     PreviewWatch preview_;
     PublicationProbe probe_;
     mutable DutyKeys duty_keys_{parts_.validators};  // progress() updates its seats
+    mutable std::optional<Slot> last_node_fault_;    // checks() updates it
     std::optional<duties::SlotReport> last_report_;
     std::deque<duties::SlotReport> recent_;
     std::deque<duties::DutyReport> recent_duties_;
@@ -71,6 +72,7 @@ private:
     void on_sync_messages(const duties::DutyReport& report);
     [[nodiscard]] std::vector<PublicKey> unsignable_keys() const;
     void remember(const duties::SlotReport& report);
+    [[nodiscard]] std::optional<HealthCheck> check_refused_block() const;
     [[nodiscard]] HealthCheck check_preparation() const;
     [[nodiscard]] HealthCheck check_cluster(std::optional<WallTime> own_wait) const;
     [[nodiscard]] Epoch current_epoch() const { return parts_.nodes.spec().epoch_of(parts_.slots.slot_at(parts_.clock.now())); }

@@ -81,7 +81,7 @@ bool OutcomeChecks::on_duty_report(const duties::DutyReport& report) {
     for (const duties::MissedReason reason : {kNoBlock, kPublishFailed, kNoPayload, kSigningFailed}) {
         const auto failure = report.missed.find(reason);
         if (failure == report.missed.end()) continue;
-        failures = {failures.count + 1, {report.slot, failure->second.detail}};
+        failures = {failures.count + 1, {report.slot, failure->second.detail}, reason == kSigningFailed};
         return is_block && reason != kSigningFailed;
     }
     return false;
@@ -91,6 +91,7 @@ HealthCheck OutcomeChecks::check_proposals(const Now& now) const {
     for (const auto& [what, failures] : {std::pair{"proposals", &failed_blocks_}, std::pair{"payloads", &failed_payloads_}}) {
         const Miss& last = failures->last;
         if (failures->count < kFailedProposalsMin || now.slot > last.slot + kFailedProposalEpochs * slots_per_epoch_) continue;
+        if (!failures->by_signer && last.slot <= now.last_node_fault) continue;
         const std::string text = "the last " + std::to_string(failures->count) + " " + what + " failed";
         return {Check::kProposals, false, text + "; slot " + to_string(last.slot) + ": " + last.text};
     }

@@ -31,6 +31,8 @@ public:
         bool on_duty{false};
         std::optional<Slot> head;
         ExpectedRefusals expected{};
+        // When another check last showed a node fault. That check explains earlier failed proposals, and sees the repair.
+        std::optional<Slot> last_node_fault{};
     };
 
     explicit OutcomeChecks(std::uint64_t slots_per_epoch) : slots_per_epoch_{slots_per_epoch} {}
@@ -51,6 +53,7 @@ private:
     struct Failures {
         std::size_t count{0};  // in a row
         Miss last;
+        bool by_signer{false};
     };
 
     std::uint64_t slots_per_epoch_;

@@ -37,6 +37,10 @@ struct Progress {
     std::optional<Outcome> outcome{};
     // Counts only keys with duties: active validators and sync committee members. Empty until the validators are known.
     std::optional<KeyCounts> duty_keys{};
+    // Its beacon nodes have refused to produce our block of the current slot, which is still missing.
+    bool block_refused{false};
+    // The check `execution_clients` fails, may be about to, or has only just recovered. Not sent to the other instance.
+    bool execution_suspected{false};
     friend bool operator==(const Progress&, const Progress&) = default;
 };
 

@@ -77,6 +77,28 @@ protected:
     Instance& standby{std::get<0>(GetParam()) ? first : second};
 };
 
+TEST_P(EitherRole, ARefusedBlockMovesDutyAtOnce) {
+    active.state.block_refused = true;
+    pass(1500ms);
+    EXPECT_TRUE(standby.on_duty());
+}
+
+TEST_P(EitherRole, ARefusedBlockStaysIfTheStandbyWouldFailToo) {
+    standby.failing.insert(Check::kClock);
+    pass_slots(1);
+    active.state.block_refused = true;
+    pass_slots(1);
+    EXPECT_EQ(moves, 0);
+}
+
+TEST_P(EitherRole, ARefusedBlockStaysIfTheStandbyLacksKeys) {
+    standby.state.signable_keys = 5;
+    pass_slots(2);
+    active.state.block_refused = true;
+    pass_slots(1);
+    EXPECT_EQ(moves, 0);
+}
+
 TEST_P(EitherRole, StuckNodeLosesDutyAtTheThirdBlock) {
     active.block_every = 0;
     EXPECT_EQ(slots_until_move(), 3);

@@ -22,12 +22,18 @@ protected:
 
     // All on our chain with these heads.
     void start(std::uint64_t a, std::uint64_t b, std::uint64_t c) {
+        judge.set_slot_duration(std::chrono::seconds{12});
         for (std::size_t i = 0; i < 3; ++i) judge.on_chain(i, {});
         poll(0, at(a));
         poll(1, at(b));
         poll(2, at(c));
     }
     void poll(std::size_t node, const SyncStatus& status) { judge.on_sync(node, status, now); }
+    // Of node 0.
+    void poll_at(int second, const SyncStatus& status) {
+        judge.on_execution_report(0, status, SteadyTime{} + std::chrono::seconds{second});
+        poll(0, status);
+    }
     // Twice: a node that is fit is not thrown out by one look.
     void poll_twice(std::size_t node, const SyncStatus& status) {
         poll(node, status);
@@ -120,7 +126,7 @@ TEST_F(NodeJudgeTest, OneNodeOnALongerBranchDoesNotExcludeAThresholdThatAgrees) 
     EXPECT_EQ(judge.fitness(0), Fitness::kBehind) << "now it is the single stuck node";
 }
 
-TEST_F(NodeJudgeTest, NodesWithoutAnExecutionClientAreNoThreshold) {
+TEST_F(NodeJudgeTest, AThresholdWithoutExecutionClientsCanStillAttest) {
     judge.set_threshold(2);
     start(100, 100, 100);
     now = Slot{110};
@@ -129,7 +135,7 @@ TEST_F(NodeJudgeTest, NodesWithoutAnExecutionClientAreNoThreshold) {
     status.el_offline = true;
     poll_twice(0, status);
     poll_twice(1, status);
-    EXPECT_EQ(judge.fit_nodes(), std::vector<std::size_t>{2});
+    EXPECT_EQ(judge.fit_count(), 3U);
 }
 
 TEST_F(NodeJudgeTest, SyncingAtTheTopIsFit) {
@@ -196,7 +202,8 @@ TEST_F(NodeJudgeTest, OptimisticIsLeftOutAndItsHeadIsNoMeasure) {
     now = Slot{110};
     SyncStatus status = at(110);
     status.is_optimistic = true;
-    poll(0, status);
+    poll_at(0, status);
+    poll_at(6, status);
     poll_twice(1, at(100));
     EXPECT_EQ(judge.fitness(0), Fitness::kOptimistic);
     EXPECT_EQ(judge.fitness(1), Fitness::kFit);
@@ -204,16 +211,48 @@ TEST_F(NodeJudgeTest, OptimisticIsLeftOutAndItsHeadIsNoMeasure) {
     EXPECT_EQ(judge.fitness(0), Fitness::kFit);
 }
 
-TEST_F(NodeJudgeTest, AnOfflineExecutionNodeCountsOnlyIfTheHeadLags) {
+TEST_F(NodeJudgeTest, AnOfflineExecutionClientIsBelieved_AndLeavesTheNodeInUse) {
     start(100, 100, 100);
     SyncStatus status = at(100);
     status.el_offline = true;
-    poll_twice(0, status);
-    EXPECT_EQ(judge.fitness(0), Fitness::kFit);
-    now = Slot{101};
-    poll(1, at(101));
-    poll_twice(0, status);
+    poll_at(1, status);
+    poll_at(6, status);
+    EXPECT_EQ(judge.execution_fault(0), ExecutionFault::kSuspected);
+    poll_at(7, status);
+    EXPECT_EQ(judge.execution_fault(0), ExecutionFault::kConfirmed);
+    EXPECT_TRUE(judge.usable(0));
+    poll_at(8, at(100));
+    poll_at(19, at(100));
+    EXPECT_EQ(judge.execution_fault(0), ExecutionFault::kConfirmed);
+    poll_at(20, at(100));
+    EXPECT_EQ(judge.execution_fault(0), ExecutionFault::kSuspected);
+    poll_at(27, at(100));
+    EXPECT_EQ(judge.execution_fault(0), ExecutionFault::kNone);
+}
+
+TEST_F(NodeJudgeTest, OneReportIsNoFault_HoweverLateTheNextPollComes) {
+    start(100, 100, 100);
+    SyncStatus status = at(100);
+    status.el_offline = true;
+    for (int second = 0; second < 1000; second += 10) {
+        poll_at(second, second % 200 == 0 ? status : at(100));
+        EXPECT_NE(judge.execution_fault(0), ExecutionFault::kConfirmed) << second;
+    }
+}
+
+TEST_F(NodeJudgeTest, OptimismAddsUpHoweverItFlickers) {
+    start(100, 100, 100);
+    SyncStatus status = at(100);
+    status.is_optimistic = true;
+    for (int second = 0; second < 18; ++second) {
+        poll_at(second, second % 3 == 0 ? status : at(100));
+        EXPECT_EQ(judge.fitness(0), Fitness::kFit) << second;
+    }
+    poll_at(18, status);
     EXPECT_EQ(judge.fitness(0), Fitness::kOptimistic);
+    poll_at(19, at(100));
+    EXPECT_TRUE(judge.usable(0));
+    EXPECT_EQ(judge.execution_fault(0), ExecutionFault::kConfirmed);
 }
 
 TEST_F(NodeJudgeTest, UnreachableUntilChainAndHeadAreKnownAgain) {
@@ -331,13 +370,11 @@ TEST_F(NodeJudgeTest, ScoresFallByFiveRiseByOneAndOrderTheNodes) {
 }
 
 TEST_F(NodeJudgeTest, ABrieflyOptimisticNodeIsNoOutage_ButIsNotUsed) {
-    judge.set_optimistic_max(std::chrono::seconds{6});
     start(100, 100, 100);
     SyncStatus status = at(101);
     status.is_optimistic = true;
-    const auto poll_at = [&](int second) { judge.on_sync(0, status, now, false, SteadyTime{} + std::chrono::seconds{second}); };
-    poll_at(1);
-    poll_at(6);
+    poll_at(1, status);
+    poll_at(2, status);
     EXPECT_EQ(judge.fit_count(), 3U);
     EXPECT_EQ(judge.fit_nodes(), (std::vector<std::size_t>{1, 2}));
     judge.on_head(0, Slot{100});
@@ -345,9 +382,10 @@ TEST_F(NodeJudgeTest, ABrieflyOptimisticNodeIsNoOutage_ButIsNotUsed) {
     judge.on_head(0, Slot{101});
     EXPECT_TRUE(judge.usable(0));
 
-    poll_at(13);
-    EXPECT_EQ(judge.fitness(0), Fitness::kFit) << "each import has its own time";
-    poll_at(19);
+    poll_at(3, at(101));
+    poll_at(13, status);
+    EXPECT_EQ(judge.fitness(0), Fitness::kFit) << "the next import";
+    poll_at(19, status);
     EXPECT_EQ(judge.fitness(0), Fitness::kOptimistic);
     judge.on_head(0, Slot{101});
     EXPECT_TRUE(judge.usable(0));

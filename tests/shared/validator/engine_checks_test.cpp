@@ -31,8 +31,9 @@ TEST_F(EngineChecksTest, AllIsWell_OnDutyAndOff) {
     for (const HealthCheck& check : engine->checks()) names += std::string{health::row_of(check.id).name} + " ";
     EXPECT_EQ(
         names,
-        "beacon_nodes protectors signer duties all_duties duty_loop last_duties clock head_events forks doppelganger slashing "
-        "chain_head inclusion missed_attestations proposals refusals locked_out sync_committee preparation validators "
+        "beacon_nodes protectors signer duties all_duties duty_loop last_duties clock head_events forks execution_clients "
+        "doppelganger slashing chain_head inclusion missed_attestations proposals refusals locked_out sync_committee "
+        "preparation validators "
         "checkpoints halts ");
 }
 
