@@ -145,9 +145,9 @@ HttpResponse Node::versioned(const net::ServerRequest& request, const Object& ob
 
 Address Node::payee_of(ValidatorIndex proposer, Slot slot) const {
     if (faults_.foreign_payee) return kForeignPayee;
-    const auto preferred = world_.desk.preparation().preferred_payee(slot, proposer, preferences_since_);
-    if (preferred && manners_.of(Quirk::kPaysPrepared) == 0) return *preferred;
-    return prepared_payee(proposer).value_or(Address{});
+    if (config().epoch_of(slot) < config().gloas_epoch || manners_.of(Quirk::kPaysPrepared) != 0)
+        return prepared_payee(proposer).value_or(Address{});
+    return world_.desk.preparation().preferred_payee(slot, proposer, preferences_since_).value_or(Address{});
 }
 
 // POST /eth/v2/beacon/blocks and blinded_blocks.

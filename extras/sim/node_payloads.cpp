@@ -179,6 +179,8 @@ HttpResponse Node::post_preferences(const net::ServerRequest& request) {
     if (!net::find_header(request.message.headers, "eth-consensus-version"))
         return net::make_error(400, "Eth-Consensus-Version header is required");
     if (auto refused = no_content_type(request)) return *refused;
+    // OffchainLabs/prysm c40b59a, SubmitSignedProposerPreferences.
+    if (manners_.is(Client::kPrysm) && is_syncing()) return net::make_error(503, "Beacon node is currently syncing");
     const TypePtr type = types_at(config().gloas_epoch).signed_proposer_preferences;
     const auto objects = read_list(request, type);
     if (!objects) return net::make_error(400, objects.error().message);

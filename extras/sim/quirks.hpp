@@ -83,7 +83,7 @@ enum class Quirk : std::size_t {
     kOneBlock,
     // How many further epochs the node retains a prepared fee recipient; 0: until it restarts.
     kFeeRecipientEpochs,
-    // The fee recipient of local payloads from Gloas on. 1: the prepared one. 0: that of the proposer preferences, if any.
+    // The fee recipient of local payloads from Gloas on. 1: the prepared one. 0: that of the proposer preferences, or zero.
     kPaysPrepared,
     // Status of payload attestation data when the slot has no block; 0: 204.
     kNoPayloadData,
