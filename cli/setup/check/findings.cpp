@@ -17,7 +17,10 @@ constexpr std::size_t kWarningShownMax = 80;
 
 // A long warning without its detail, which is printed above.
 std::string summary_of(const std::string& warning) {
-    return warning.size() <= kWarningShownMax ? warning : warning.substr(0, std::min(warning.find(": "), warning.find("; ")));
+    if (warning.size() <= kWarningShownMax) return warning;
+    // A colon after the first word ends a label, such as "primary:".
+    const std::size_t after_label = warning.find(' ');
+    return warning.substr(0, std::min(warning.find(": ", after_label), warning.find("; ")));
 }
 
 }  // namespace

@@ -49,6 +49,13 @@ TEST(Findings, LongWarning_LastLineOmitsItsDetail) {
     EXPECT_TRUE(findings.text().ends_with("note 1 warning: the secondary is not ready.\n"));
 }
 
+TEST(Findings, LongWarningOfAnInstance_LastLineHasMoreThanItsName) {
+    Findings findings;
+    findings.warn("primary: this version of Holdfast does not support fork heze at epoch 200; upgrade Holdfast before then");
+    EXPECT_TRUE(
+        findings.text().ends_with("warning: primary: this version of Holdfast does not support fork heze at epoch 200.\n"));
+}
+
 TEST(Findings, WithoutFailures_ReportsNoProblems) {
     Findings findings;
     findings.note("a membership change is in progress");
