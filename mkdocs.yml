@@ -25,6 +25,7 @@ nav:
       - operate/fees-builders.md
       - operate/exits.md
       - operate/upgrade.md
+      - operate/gloas.md
       - operate/monitoring.md
       - operate/wireguard.md
       - operate/recovery.md

@@ -19,7 +19,11 @@ Task<Result<NodeChain>> request_chain(beacon::BeaconNode& node, SteadyTime deadl
     if (!spec) co_return spec.error();
     const protection::ChainIdentity identity{genesis.value().time, genesis.value().validators_root,
                                              spec.value().slot_duration(), spec.value().slots_per_epoch()};
-    co_return NodeChain{identity, genesis.value().fork_version};
+    NodeChain chain{identity, genesis.value().fork_version};
+    for (const ethereum::Fork& fork : spec.value().forks()) {
+        if (fork.name == ethereum::ForkName::kGloas) chain.gloas_epoch = fork.epoch;
+    }
+    co_return chain;
 }
 
 bool is_node_url(std::string_view chain) { return chain.starts_with("http://") || chain.starts_with("https://"); }

@@ -1,6 +1,7 @@
 // Asks a beacon node which chain it follows, so that a devnet or a simulated chain needs no genesis options.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -13,6 +14,7 @@ namespace holdfast::cli {
 struct NodeChain {
     protection::ChainIdentity identity;
     ForkVersion fork_version;  // at genesis
+    std::optional<Epoch> gloas_epoch{};
 };
 
 // `node` must outlive the task.

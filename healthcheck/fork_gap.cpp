@@ -10,7 +10,6 @@ namespace holdfast::healthcheck {
 
 namespace {
 
-constexpr Duration kForkNear = std::chrono::hours{24};
 // A later fork counts as not scheduled. That also keeps its time within range.
 constexpr Duration kForkHorizon = std::chrono::years{10};
 
@@ -63,7 +62,7 @@ std::optional<ForkGap> find_fork_gap(const StatusDocument& status) {
     const std::optional<WallTime> begins = start_of_epoch(fork.epoch, status);
     if (!begins) return std::nullopt;
 
-    ForkGap gap{{}, fork.name, *begins, *begins <= status.now, *begins <= status.now + kForkNear, {}};
+    ForkGap gap{{}, fork.name, *begins, *begins <= status.now, {}};
     if (!rescheduled && ours->epoch != theirs->epoch)
         gap.machine = ours->epoch < theirs->epoch ? own_machine_of(status) : other_machine_of(status);
     const bool is_secondary = status.health.role == "secondary";

@@ -14,8 +14,7 @@ struct ForkGap {
     std::string name;     // such as "gloas"
     WallTime begins;
     bool has_begun{false};
-    bool is_near{false};  // it begins within a day, or has begun
-    std::string detail;   // the last fork of each side
+    std::string detail;  // the last fork of each side
 };
 
 // Nothing if the schedules end alike, or one of them is not known.

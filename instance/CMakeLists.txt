@@ -31,6 +31,6 @@ holdfast_module(instance
         failover/peer_exclusions.cpp failover/registry_comparison.cpp config/settings_follower.cpp signing/signer_stack.cpp
         monitoring/stake_sources.cpp signing/history_check.cpp signing/history_rules.cpp config/options_times.cpp
         config/node_list.cpp config/overridden_edits.cpp configured_nodes.cpp failover/peer_evidence.cpp
-        failover/failover_runtime.cpp live_configuration.cpp
+        failover/failover_runtime.cpp live_configuration.cpp monitoring/proposer_facts.cpp
         monitoring/file_watch.cpp monitoring/problem_watch.cpp monitoring/restart_facts.cpp monitoring/shutdown_watch.cpp
     LINKS instance_services healthcheck validator duties distributed stakewise protection signing_remote signing beacon ethereum net base PkgConfig::JSONCPP)

@@ -20,12 +20,24 @@ void LiveConfiguration::on_keys() {
     if (settings_.part == Part::kSecondary && before.fee_recipients != configuration_.fee_recipients) update_proposers();
     if (engine_) engine_->set_register_on_duty_only(!registrations_agree());
     on_change_();
-    const std::size_t unpaid = count_unpaid(settings_, registry_, keys);
-    if (std::exchange(unpaid_, unpaid) != unpaid && unpaid > 0) log_warn("{}", find_unpaid(settings_, registry_, keys));
+    update_proposer_facts();
     check_fee_recipients(keys);
     const std::string ineffective = ineffective_settings_warning(registry_);
     if (!ineffective.empty() && ineffective != ineffective_warning_) log_warn("{}", ineffective);
     ineffective_warning_ = ineffective;
+}
+
+void LiveConfiguration::update_proposer_facts() {
+    std::vector<PublicKey> keys = configuration_.key_count > 0 ? last_keys_ : std::vector<PublicKey>{};
+    for (PublicKey& key : keys) key = registry_.validator_key(key);
+    const std::size_t before = proposer_facts_.keys_without_fee_recipient;
+    proposer_facts_ = find_proposer_facts(registry_.proposers(), keys, gloas_, !settings_.cluster_node.empty());
+    const std::size_t missing = proposer_facts_.keys_without_fee_recipient;
+    if (missing > 0 && missing != before) log_warn("{}", describe_missing_fee_recipients(proposer_facts_));
+}
+
+void LiveConfiguration::on_gloas(const std::optional<GloasSchedule>& gloas) {
+    if (std::exchange(gloas_, gloas) != gloas) update_proposer_facts();
 }
 
 void LiveConfiguration::check_fee_recipients(const std::vector<PublicKey>& keys) {

@@ -6,6 +6,7 @@
 
 #include "instance/failover/peer_exclusions.hpp"
 #include "instance/failover/registry_comparison.hpp"
+#include "instance/monitoring/proposer_facts.hpp"
 #include "instance/signing/signer_stack.hpp"
 #include "shared/ethereum/unsafe_address.hpp"
 
@@ -28,7 +29,7 @@ public:
     [[nodiscard]] const healthcheck::Configuration& current() const { return configuration_; }
     // See HealthDocument::keys_removed.
     [[nodiscard]] bool keys_removed() const;
-    [[nodiscard]] std::size_t keys_without_fee_recipient() const { return unpaid_; }
+    [[nodiscard]] const healthcheck::ProposerFacts& proposer_facts() const { return proposer_facts_; }
     // Describes a loaded key's fee recipient that loses money; empty if there is none, or if the operator has insisted.
     [[nodiscard]] std::string unsafe_fee_recipient() const { return unsafe_.loses_money ? unsafe_.reason : ""; }
     // Whether any loaded key has this fee recipient.
@@ -40,6 +41,8 @@ public:
     void on_sources_changed();
     void on_primary(const healthcheck::PolledAnswer& answer);
     void on_spec(const ethereum::ChainSpec& spec);
+    // Cheap unless the schedule has changed.
+    void on_gloas(const std::optional<GloasSchedule>& gloas);
     void set_examples(DifferenceExamples examples);
 
 private:
@@ -56,7 +59,8 @@ private:
     const std::unique_ptr<SignerStack>& signer_;
     const std::unique_ptr<validator::Engine>& engine_;
     std::function<void()> on_change_;
-    std::size_t unpaid_{0};
+    std::optional<GloasSchedule> gloas_;
+    healthcheck::ProposerFacts proposer_facts_;
     ethereum::UnsafeAddress unsafe_;
     std::vector<PublicKey> last_keys_;  // as of when there last were any
     std::string ineffective_warning_;
@@ -64,6 +68,7 @@ private:
     RegisteredValues polled_;                            // the primary's, at the latest poll; empty if that has failed
 
     void check_fee_recipients(const std::vector<PublicKey>& keys);
+    void update_proposer_facts();
     void update_proposers();
     [[nodiscard]] bool registrations_agree() const;
 };

@@ -479,11 +479,11 @@ Task<Result<void>> Program::Impl::check() {
         if (examples) live_.set_examples(std::move(examples).value());
     }
     const CheckPeer peer{settings_.primary_url, *cluster_http_, live_.current(), settings_.accept_drift};
-    const CheckWishes wishes{settings_.threshold(), settings_.watches_for_doppelgangers(), settings_.builder,
-                             &registry_.proposers()};
+    const CheckWishes wishes{settings_.threshold(), settings_.watches_for_doppelgangers(), settings_.builder};
     std::vector<PublicKey> keys = signer_->validator_keys();
     const bool ok = co_await run_check(executor_, clock_, *nodes_, std::move(maker), keys, wishes, limits, peer, out);
-    if (const std::string unpaid = find_unpaid(settings_, registry_, keys); !unpaid.empty()) out.warn(unpaid);
+    if (ok) live_.on_gloas(find_gloas(nodes_->genesis(), nodes_->spec(), clock_.now()));
+    if (const std::string unpaid = describe_missing_fee_recipients(live_.proposer_facts()); !unpaid.empty()) out.warn(unpaid);
     if (const std::string risk = find_split_risk(settings_); !risk.empty()) out.warn(risk);
     const RemoteSigners all_signers = signers();
     const bool signers_ok = co_await print_signers(all_signers, out);
@@ -749,7 +749,8 @@ Parts Program::Impl::parts() {
     all.shutdowns = shutdowns_.known();
     all.peer_report = peer_report_;
     all.keys_removed = live_.keys_removed() || (live_.current().key_count == 0 && news_.keys_were_removed());
-    all.keys_without_fee_recipient = live_.keys_without_fee_recipient();
+    if (engine_) live_.on_gloas(find_gloas(nodes_->genesis(), nodes_->spec(), clock_.now()));
+    all.proposers = live_.proposer_facts();
     all.unsafe_fee_recipient = live_.unsafe_fee_recipient();
     if (covalidation_) all.dv_node = covalidation_->node();
     if (running_) return all;

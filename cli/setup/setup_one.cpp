@@ -57,7 +57,7 @@ struct SetupOptions {
         flags.declare(set);
         target.declare(set);
         set.set_common({"beacon-nodes", "attestation-threshold", "keystores", "password-file", "slashing-protection-file",
-                        "fee-recipient", "builder", "notify-file", "ping-url-file", "yes"});
+                        "fee-recipient", "builder", "builder-urls", "notify-file", "ping-url-file", "yes"});
         set.number({.name = "protector-port", .value = "PORT", .help = "loopback port of the protector"}, ports.protector,
                    {1, 65'535});
         set.number({.name = "status-port", .value = "PORT", .help = "loopback port of the status page, health and metrics"},

@@ -77,8 +77,8 @@ struct SetupPairOptions {
                    {1, 65'535});
         set.toggle({.name = "yes", .help = "do not ask questions; report all missing options at once", .in_file = false}, yes);
         set.set_common({"dir", "witness", "chain", "primary-beacon-nodes", "secondary-beacon-nodes", "attestation-threshold",
-                        "keystores", "password-file", "slashing-protection-file", "fee-recipient", "builder", "notify-file",
-                        "ping-url-file", "yes"});
+                        "keystores", "password-file", "slashing-protection-file", "fee-recipient", "builder", "builder-urls",
+                        "notify-file", "ping-url-file", "yes"});
         set.check_with([this](Problems& problems) {
             hosts.check(problems);
             std::error_code error;
@@ -177,7 +177,8 @@ Result<OptionValues> digests_of(const SetupPairOptions& options, const SetupInpu
     add(kThresholdOption, std::to_string(inputs.threshold));
     add("chain", to_hex(inputs.chain.genesis_validators_root));
     add("fee-recipient", inputs.fee_recipient);
-    add("builder", inputs.builder ? "on" : "off");
+    add("builder",
+        (inputs.builders.enabled ? "on" : "off") + (inputs.builders.urls.empty() ? "" : toml_list(inputs.builders.urls)));
     add("remote-signer", render_options(inputs.signers.options()));
     for (const char* name : keymanager::kAlarmOptions) {
         const auto given = inputs.alarms.find(name);

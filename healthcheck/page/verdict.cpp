@@ -8,6 +8,7 @@
 #include "healthcheck/other_instance.hpp"
 #include "healthcheck/page/wording.hpp"
 #include "healthcheck/pair/rules.hpp"
+#include "healthcheck/problems/deadline.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/health/problems.hpp"
@@ -257,7 +258,7 @@ std::string loss_after_failover(const StatusDocument& status) {
     if (!problem.empty()) return problem;
     if (const CheckState* halts = find_failing(health.checks, Check::kHalts); halts != nullptr && !halts->partial)
         return "NOT READY: " + sentence_of(Problem{halts->code()});
-    if (const std::optional<ForkGap> gap = find_fork_gap(status); gap && gap->is_near)
+    if (const std::optional<ForkGap> gap = find_fork_gap(status); gap && is_last_day(gap->begins, status.now))
         return "NOT READY: the instances' beacon nodes disagree about the fork " + gap->name;
     return standby_would_miss_duties(status) ? "NOT READY: " + name_standby(status) + " would miss duties" : "";
 }

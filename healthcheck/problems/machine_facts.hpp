@@ -29,6 +29,25 @@ struct Failure {
     std::string detail;
 };
 
+// Keys whose gas limit differs from the chain's.
+struct GasLimitDifference {
+    std::size_t keys{0};
+    std::uint64_t lowest{0};
+    std::uint64_t highest{0};
+};
+
+// What the proposer settings lack, for the chain's schedule of forks.
+struct ProposerFacts {
+    std::size_t keys_without_fee_recipient{0};
+    std::optional<WallTime> gloas_begins{};  // the rest is set only if Gloas is scheduled
+    std::size_t keys_on_mev_boost{0};
+    std::uint64_t chain_gas_limit{0};
+    GasLimitDifference applied_gas_limits{};  // without the operator's confirmation
+    GasLimitDifference ignored_gas_limits{};  // likewise
+    bool has_cluster_lock{false};             // it sets the gas limits
+    bool behind_middleware{false};
+};
+
 struct MachineFacts {
     // kLacksSecondary: the primary's part is done, and the growth's secondary has never connected.
     enum class Growth : std::uint8_t { kNone, kRunning, kInterrupted, kInterruptedOverSsh, kLacksSecondary };
@@ -41,7 +60,8 @@ struct MachineFacts {
     std::vector<Failure> refusing_nodes{};
     bool has_key_shares{false};  // the other nodes of a distributed validator can sign without this one
     std::vector<Failure> absent_dv_peers{};
-    std::size_t keys_without_fee_recipient{0};
+    std::optional<WallTime> upgrade_deadline{};  // the first fork that Holdfast or a beacon node is not ready for
+    ProposerFacts proposers{};
     std::string unsafe_fee_recipient{};  // names one whose fees are lost, and why
     std::string unloaded_edit{};         // describes an edited fee recipient that needs a restart
     std::vector<std::string> readable_secrets{};

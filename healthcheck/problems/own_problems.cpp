@@ -1,11 +1,11 @@
 #include "healthcheck/problems/own_problems.hpp"
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 #include <utility>
 
 #include "healthcheck/other_instance.hpp"
+#include "healthcheck/problems/deadline.hpp"
 #include "shared/base/text.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/health/problems.hpp"
@@ -27,7 +27,6 @@ constexpr std::uint64_t kUsualWaitSlots = 64;
 // During a start: the time for the first responses, and for a step that shows no progress.
 constexpr Duration kFirstResponses = std::chrono::seconds{3};
 constexpr Duration kStepTime = std::chrono::seconds{30};
-constexpr std::array<std::int64_t, 3> kDaysLeft{1, 7, 30};  // each is notified once
 
 // Nothing while the node is healthy, or has not been judged. A fault that it reports itself explains the others.
 std::optional<Code> fault_of(const beacon::NodeState& node) {
@@ -96,6 +95,8 @@ public:
         add_start();
         add_spares();
         add_fees();
+        add_mev_boost();
+        add_gas_limits();
         add_certificates();
         add_setup();
         add_alarms();
@@ -138,6 +139,8 @@ private:
         if (check == Check::kProtectors) problem.value = list_unavailable_protectors();
         if (check == Check::kBeaconNodes || check == Check::kExecutionClients)
             append_sentence(problem.detail, describe_node_faults(status_.beacon_nodes));
+        if (problem.code == Code::kUpgradeDue && facts_.upgrade_deadline)
+            set_deadline(problem, "", *facts_.upgrade_deadline, status_.now);
         // Each halt needs a decision of its own.
         if (check == Check::kHalts) problem.revision = std::to_string(std::hash<std::string>{}(problem.detail));
         if (check == Check::kLockedOut) problem.expected = facts_.restart_bound_applies;
@@ -204,24 +207,65 @@ private:
 
     void add_fees() {
         if (!facts_.unloaded_edit.empty()) add(Code::kEditNotLoaded, facts_.unloaded_edit);
-        if (facts_.keys_without_fee_recipient > 0)
-            add(Code::kNoFeeRecipient).value = count_text(facts_.keys_without_fee_recipient, "key has", "keys have");
+        if (facts_.proposers.keys_without_fee_recipient > 0) {
+            Problem& problem = add(Code::kNoFeeRecipient);
+            problem.value = count_text(facts_.proposers.keys_without_fee_recipient, "key has", "keys have");
+            if (facts_.proposers.behind_middleware) {
+                problem.action =
+                    "From the Gloas fork on, every node must sign the DV cluster's address. Set `proposer-settings` to "
+                    "Charon's "
+                    "vc-config/proposer-config.json, and restart the instance.";
+            }
+        }
         if (!facts_.unsafe_fee_recipient.empty()) add(Code::kUnsafeFeeRecipient, facts_.unsafe_fee_recipient);
         if (facts_.recurring_losses && status_.health.performance && status_.health.performance->progress.outcome)
             add(Code::kRecurringLosses, status_.health.performance->progress.outcome->text());
     }
 
+    void add_mev_boost() {
+        const ProposerFacts& proposers = facts_.proposers;
+        if (proposers.keys_on_mev_boost == 0 || !proposers.gloas_begins) return;
+        Problem& problem = add(Code::kMevBoostEnds, "from the Gloas fork on, " +
+                                                        count_text(proposers.keys_on_mev_boost, "key gets", "keys get") +
+                                                        " only the bids of the p2p network");
+        // After the fork there is no deadline left to meet, and no duty is lost.
+        problem.value = "has ended with the Gloas fork";
+        if (status_.now < *proposers.gloas_begins)
+            set_deadline(problem, "ends with the Gloas fork", *proposers.gloas_begins, status_.now);
+    }
+
+    Problem& add_gas_limit(Code code, const GasLimitDifference& difference) {
+        Problem& problem = add(
+            code, "this is the gas limit of " + count_text(difference.keys, "key") + "; `holdfast keys list` shows its origin");
+        problem.value = std::to_string(difference.lowest) +
+                        (difference.highest == difference.lowest ? "" : " to " + std::to_string(difference.highest)) +
+                        ", which differs from the chain's " + std::to_string(facts_.proposers.chain_gas_limit);
+        return problem;
+    }
+
+    void add_gas_limits() {
+        const ProposerFacts& proposers = facts_.proposers;
+        if (proposers.ignored_gas_limits.keys > 0) add_gas_limit(Code::kGasLimitIgnored, proposers.ignored_gas_limits);
+        if (proposers.applied_gas_limits.keys == 0) return;
+        Problem& problem = add_gas_limit(Code::kGasLimitDiffers, proposers.applied_gas_limits);
+        if (!proposers.has_cluster_lock && !proposers.behind_middleware) return;
+        problem.action =
+            "All nodes of the DV cluster must use the same value. To keep it, run `sudo holdfast set --gas-limit-source "
+            "configured`. ";
+        problem.action +=
+            proposers.behind_middleware
+                ? "Otherwise, change it together with the other operators."
+                : "Otherwise, change it with the other operators, using `holdfast distributed fee-recipient sign --gas-limit " +
+                      std::to_string(proposers.chain_gas_limit) + "`.";
+    }
+
     void add_expiry(Code code, const std::optional<WallTime>& expires) {
-        if (!expires) return;
-        const std::int64_t left = std::chrono::duration_cast<std::chrono::days>(*expires - status_.now).count();
-        const auto* const mark = std::ranges::find_if(kDaysLeft, [left](std::int64_t days) { return left < days; });
-        if (mark == kDaysLeft.end()) return;
-        Problem& problem = add(code);
-        problem.value =
-            left == 0 ? "expires in less than a day" : "expires in " + count_text(static_cast<std::size_t>(left), "day");
-        if (*expires <= status_.now) problem.value = "has expired";
-        problem.urgent = left < kDaysLeft[1];
-        problem.revision = std::to_string(*mark);
+        if (!expires || *expires - status_.now > kDeadlineNotice) return;
+        const auto days = std::chrono::duration_cast<std::chrono::days>(*expires - status_.now).count();
+        std::string lead = "has expired";
+        if (*expires > status_.now)
+            lead = "expires in " + (days == 0 ? "less than a day" : count_text(static_cast<std::size_t>(days), "day")) + ",";
+        set_deadline(add(code), lead, *expires, status_.now);
     }
 
     void add_certificates() {

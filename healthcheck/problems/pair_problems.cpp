@@ -6,6 +6,7 @@
 #include "healthcheck/fork_gap.hpp"
 #include "healthcheck/other_instance.hpp"
 #include "healthcheck/pair/older_peers.hpp"
+#include "healthcheck/problems/deadline.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/health/problems.hpp"
@@ -145,9 +146,8 @@ private:
         if (!fork_gap_) return;
         const ForkGap& gap = *fork_gap_;
         Problem& problem = add(Code::kNodeLacksFork, gap.detail, gap.machine);
-        problem.value = "the fork " + gap.name + (gap.has_begun ? ", which began at " : ", which begins at ") +
-                        clock_text(gap.begins, status_.now) + " UTC";
-        problem.urgent = gap.is_near;
+        set_deadline(problem, "the fork " + gap.name + (gap.has_begun ? ", which began" : ", which begins"), gap.begins,
+                     status_.now);
         if (gap.machine.empty()) problem.action = describe_sides(gap) + " Upgrade those whose schedule is outdated.";
     }
 

@@ -72,7 +72,12 @@ void merge_equal_problems(const StatusDocument& status, std::vector<Problem>& pr
         if (id_of(problem).find('/') == std::string::npos) first->id = problem.id;
         first->effect = std::max(first->effect, problem.effect);
         first->failing = first->failing || problem.failing;
-        first->urgent = first->urgent || problem.urgent;
+        // The nearer deadline is the one to name.
+        if (problem.urgent && !first->urgent) {
+            first->urgent = true;
+            first->value = problem.value;
+            first->revision = problem.revision;
+        }
         first->rebooting = first->rebooting || problem.rebooting;
         first->lasted = first->lasted || problem.lasted;
         first->consequence = first->consequence && problem.consequence;

@@ -42,6 +42,12 @@ void add_duties(OptionSet& options, Settings& settings) {
                     .help = "gas limit sent to builders and, from Gloas on, published to the network",
                     .standard = "the chain's schedule, or 60000000; 17000000 on Gnosis and Chiado"},
                    settings.gas_limit, {1, kGasLimitMax});
+    options.choice(
+        {.name = "gas-limit-source",
+         .help = "schedule or configured: which gas limit applies where a configured one differs from the chain's schedule",
+         .standard = "undecided; a difference is reported"},
+        settings.gas_limit_source,
+        {{"schedule", duties::GasLimitSource::kSchedule}, {"configured", duties::GasLimitSource::kConfigured}});
     options.text(
         {.name = "proposer-settings",
          .value = "SOURCE",
@@ -49,16 +55,18 @@ void add_duties(OptionSet& options, Settings& settings) {
                  "or Lodestar proposer configuration; changes apply without a restart",
          .standard = "none"},
         settings.proposer_settings);
-    options.toggle({.name = "builder", .help = "register with builders (MEV-Boost) and accept their blocks"}, settings.builder);
+    options.toggle({.name = "builder", .help = "accept builders' blocks; until the Gloas fork, these come from MEV-Boost"},
+                   settings.builder);
     options.number({.name = "builder-boost-factor",
                     .value = "PERCENT",
                     .help = "weight of a builder's bid when it is compared with a locally built block"},
                    settings.builder_boost_factor, {});
-    options.list({.name = "builder-urls",
-                  .value = "URL,URL",
-                  .help = "builders that the beacon nodes query for bids in addition to the network's, from Gloas on",
-                  .standard = "none"},
-                 settings.builder_urls);
+    options.list(
+        {.name = "builder-urls",
+         .value = "URL,URL",
+         .help = "builders that the beacon nodes query for bids from Gloas on; `none` uses only the bids of the p2p network",
+         .standard = "not set"},
+        settings.builder_urls);
     options.number({.name = "builder-min-bid", .value = "GWEI", .help = "minimum builder bid to accept, from Gloas on"},
                    settings.builder_min_bid, {});
     options.list({.name = "proposal-nodes",

@@ -422,21 +422,6 @@ std::optional<ethereum::UnsafeAddress> Settings::find_unsafe_address(const Addre
     return ethereum::find_unsafe_address(address, ethereum::find_public_network(cluster->chain.genesis_validators_root));
 }
 
-std::size_t count_unpaid(const Settings& settings, const duties::ValidatorRegistry& registry,
-                         const std::vector<PublicKey>& keys) {
-    if (settings.in_shares()) return 0;  // the cluster's lock says it
-    return static_cast<std::size_t>(std::ranges::count_if(
-        keys, [&](const PublicKey& key) { return !registry.proposers().fee_recipient(key).has_value(); }));
-}
-
-std::string find_unpaid(const Settings& settings, const duties::ValidatorRegistry& registry,
-                        const std::vector<PublicKey>& keys) {
-    const std::size_t unpaid = count_unpaid(settings, registry, keys);
-    if (unpaid == 0) return {};
-    return std::to_string(unpaid) +
-           " keys have no fee recipient, so the beacon node chooses who receives their fees; set --fee-recipient";
-}
-
 void choose_keystores(Settings& settings) {
     if (settings.cluster_node.empty() || !settings.clients_listen.empty()) return;
     if (!settings.keystores.empty() || !settings.remote_signers.empty()) return;

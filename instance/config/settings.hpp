@@ -82,6 +82,7 @@ struct BlockSettings {
     bool allow_unsafe_address{false};
     std::string graffiti;
     std::uint64_t gas_limit{0};  // 0: the chain's, else kGasLimitIfNotTold
+    std::optional<duties::GasLimitSource> gas_limit_source;
     bool builder{false};
     std::uint64_t builder_boost_factor{duties::ProposerSettings{}.builder_boost_factor};
     std::vector<std::string> builder_urls;
@@ -191,12 +192,6 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
 [[nodiscard]] keymanager::OptionDates date_options(const Settings& settings, WallTime now);
 // Why the options do not allow so many builders in --proposer-settings; empty if they do.
 [[nodiscard]] std::string builders_problem(const Settings& settings, std::size_t builders_in_file);
-
-// A sentence if blocks of some of these keys pay nobody that we know; else empty.
-[[nodiscard]] std::string find_unpaid(const Settings& settings, const duties::ValidatorRegistry& registry,
-                                      const std::vector<PublicKey>& keys);
-[[nodiscard]] std::size_t count_unpaid(const Settings& settings, const duties::ValidatorRegistry& registry,
-                                       const std::vector<PublicKey>& keys);
 
 // Where nothing is said of the keys, a cluster's node has its shares in its folder.
 void choose_keystores(Settings& settings);

@@ -36,10 +36,9 @@ duties::ProposerOptions read_proposer_options(const Settings& settings, std::vec
     if (settings.strict_fee_recipient) defaults.strict_fee_recipient = true;
     defaults.builder = settings.builder;
     defaults.builder_boost_factor = settings.builder_boost_factor;
-    for (const std::string& url : settings.builder_urls) {
-        const std::optional<duties::ExternalBuilder> builder = take("builder-urls", duties::builder_at(url), problems);
-        if (builder) options.builders.push_back(*builder);
-    }
+    defaults.gas_limit_source = settings.gas_limit_source;
+    if (!settings.builder_urls.empty())
+        options.builders = take("builder-urls", signing::parse_builder_urls(settings.builder_urls), problems);
     options.fee_recipient_file = settings.fee_recipient_file;
     options.builder_min_bid = settings.builder_min_bid;
     options.behind_middleware = settings.distributed;
@@ -98,7 +97,7 @@ std::optional<WallTime> date_option(const Settings& settings, const std::string&
 keymanager::OptionDates date_options(const Settings& settings, WallTime now) {
     keymanager::OptionDates dates;
     for (const keymanager::Setting setting : keymanager::kSettings) {
-        std::string name{to_string(setting)};
+        std::string name{setting == keymanager::Setting::kBuilderConfig ? "builder-urls" : to_string(setting)};
         std::ranges::replace(name, '_', '-');
         if (const std::optional<WallTime> date = date_option(settings, name, now)) dates[setting] = *date;
     }
@@ -106,7 +105,8 @@ keymanager::OptionDates date_options(const Settings& settings, WallTime now) {
 }
 
 std::string builders_problem(const Settings& settings, std::size_t builders_in_file) {
-    const std::size_t count = builders_in_file + settings.builder_urls.size();
+    const auto listed = signing::parse_builder_urls(settings.builder_urls);
+    const std::size_t count = builders_in_file + (listed ? listed.value().size() : 0);
     if (count > signing::kBuildersMax) return "builder-urls: at most 64 builders are allowed";
     return {};
 }

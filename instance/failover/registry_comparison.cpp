@@ -47,7 +47,8 @@ std::string builder_list_text(const std::vector<duties::ExternalBuilder>& builde
 }
 
 std::string gas_limit_text(const duties::ProposerChoice& settings) {
-    return settings.gas_limit ? std::to_string(*settings.gas_limit) : "the default";
+    const bool applies = settings.gas_limit && settings.gas_limit_source != duties::GasLimitSource::kSchedule;
+    return applies ? std::to_string(*settings.gas_limit) : "the default";
 }
 
 std::string quoted_graffiti(const duties::ProposerChoice& settings) { return '"' + duties::printable_graffiti(settings) + '"'; }
@@ -71,6 +72,8 @@ duties::ProposerChoice read_entry_settings(const Json::Value& entry) {
         settings.fee_recipient = address.value();
     }
     if (entry.isMember("gas_limit")) settings.gas_limit = number_in(entry, "gas_limit");
+    if (const auto source = signing::parse_gas_limit_source(text_in(entry, "gas_limit_source")))
+        settings.gas_limit_source = source.value();
     settings.builder = bool_in(entry, "builder");
     if (entry.isMember("builder_boost_factor")) settings.builder_boost_factor = number_in(entry, "builder_boost_factor");
     const std::string text = text_in(entry, "graffiti");

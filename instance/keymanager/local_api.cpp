@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <utility>
 
 #include "instance/keymanager/alarms_api.hpp"
@@ -14,9 +16,36 @@
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/duties/registry/registry_json.hpp"
+#include "shared/net/url.hpp"
 #include "shared/signing/builder_settings_json.hpp"
 
 namespace holdfast::keymanager {
+
+namespace {
+
+using BuilderList = std::optional<std::vector<signing::ExternalBuilder>>;
+
+BuilderList builders_in(const signing::KeySettings& settings) {
+    return settings.builder_config ? settings.builder_config->builders : std::nullopt;
+}
+
+// The default list, without the secrets that a URL may hold.
+void write_builder_urls(JsonWriter& text, const duties::ValidatorRegistry& registry) {
+    using enum duties::SettingOrigin;
+    const duties::RegistryEntry defaults = registry.find_unnamed({});
+    const duties::ProposerSettings& proposers = registry.proposers();
+    duties::SettingOrigin origin = proposers.builders_chosen ? kProposerSettings : kNone;
+    if (registry.options().builders) origin = kOptions;
+    if (builders_in(registry.stored_defaults())) origin = kCommand;
+    if (builders_in(defaults.settings)) origin = defaults.origins.builder_config;
+    text.object("builder_urls", [&] {
+        text.list("urls", builders_in(proposers.otherwise).value_or(proposers.builders),
+                  [&](const signing::ExternalBuilder& builder) { text.value(net::redact(builder.url)); });
+        text.member("origin", to_string(origin));
+    });
+}
+
+}  // namespace
 
 struct LocalApi::Report {
     bool changed{false};
@@ -30,6 +59,8 @@ struct LocalApi::SettingsChange {
     bool all{false};                // the defaults, and every validator that would keep another value
     std::vector<Setting> settings{};
     signing::KeySettings values{};  // a setting without a value is removed
+    bool changes_builders{false};   // the list is only one field of the setting builder_config
+    BuilderList builders{};
 };
 
 // Such a version would take the keys, but not their settings.
@@ -78,7 +109,16 @@ Result<LocalApi::SettingsChange> LocalApi::parse_change(const Json::Value& objec
         const bool removed = std::any_of(unset.begin(), unset.end(),
                                          [setting](const Json::Value& name) { return text_of(name) == to_string(setting); });
         if (!removed && only(setting, change.values).empty()) continue;
-        if (in_shares_ && (setting == Setting::kFeeRecipient || setting == Setting::kGasLimit)) {
+        if (setting == Setting::kBuilderConfig) {
+            change.changes_builders = true;
+            change.builders = builders_in(change.values);
+            continue;
+        }
+        if (setting == Setting::kGasLimitSource && !items(object["validators"]).empty())
+            return failure(ErrorCode::kRefused,
+                           "nothing was changed: gas-limit-source applies to all validators; omit --validators");
+        const bool follows_schedule = change.values.gas_limit_source == signing::GasLimitSource::kSchedule;
+        if (is_dv_node_ && (setting == Setting::kFeeRecipient || setting == Setting::kGasLimit || follows_schedule)) {
             return failure(
                 ErrorCode::kRefused,
                 "the DV cluster sets the fee recipient and gas limit; see `holdfast distributed fee-recipient --help`");
@@ -139,6 +179,11 @@ void LocalApi::check_effect(const SettingsChange& change, Report& report) const 
                                count_text(static_cast<std::size_t>(overriding), "validator") +
                                " outranks this builder setting; --validators overrides that");
     }
+    if (change.changes_builders) check_builders(change, report);
+    if (change.values.gas_limit && registry_.proposers().otherwise.gas_limit_source == signing::GasLimitSource::kSchedule) {
+        report.notes.emplace_back("this gas limit applies only after `holdfast set --gas-limit-source configured`");
+        report.effective = false;
+    }
     if (!is_default && change.values.fee_recipient && !registry_.fee_recipient_files().empty()) {
         report.notes.emplace_back(
             "these validators no longer follow a fee recipient file; Rocket Pool penalizes that, except for megapool "
@@ -152,26 +197,69 @@ bool LocalApi::overrides_builder(const PublicKey& key, const SettingsChange& cha
     return change.values.builder && config && config->enabled && config->enabled != change.values.builder;
 }
 
-// Gives `enabled` the new value of `builder`, with one write for all keys that have the same configuration.
-Task<Result<bool>> LocalApi::switch_builder_configs(SettingsChange change) {
+// Those whose own list, or that of a file's defaults, outranks the stored default.
+std::vector<PublicKey> LocalApi::keys_with_other_builders(const SettingsChange& change) const {
+    const duties::RegistryEntry defaults = registry_.find_unnamed({});
+    const bool is_stored = defaults.origins.builder_config == duties::SettingOrigin::kCommand;
+    const duties::SettingsByKey& by_key = registry_.proposers().by_key;
+    std::vector<PublicKey> keys = registry_.keys();
+    std::erase_if(keys, [&](const PublicKey& key) {
+        const auto own = by_key.find(registry_.validator_key(key));
+        BuilderList builders = own == by_key.end() ? std::nullopt : builders_in(own->second);
+        if (!builders && !is_stored) builders = builders_in(defaults.settings);
+        return !builders || builders == change.builders || !registry_.may_sign(key);
+    });
+    return keys;
+}
+
+void LocalApi::check_builders(const SettingsChange& change, Report& report) const {
+    const bool is_default = change.keys.back() == kDefaultsKey;
+    const std::vector<PublicKey> keys = is_default ? registry_.keys() : change.keys;
+    if (const std::size_t others = is_default ? keys_with_other_builders(change).size() : 0; others > 0) {
+        report.notes.push_back(std::to_string(others) + " of " + count_text(keys.size(), "validator") +
+                               (others == 1 ? " keeps" : " keep") +
+                               " the builders of a builder_config; --validators overrides that");
+        report.effective = report.effective && (others < keys.size() || !change.builders);
+    }
+    const auto uses_bids = [this](const PublicKey& key) {
+        return registry_.proposers().bid_terms(registry_.validator_key(key)).enabled;
+    };
+    if (change.builders && !change.builders->empty() && !keys.empty() && std::ranges::none_of(keys, uses_bids))
+        report.notes.emplace_back("builders are off, so this list applies only after `holdfast set --builder on`");
+}
+
+// Changes the list of builders, and gives `enabled` the new value of `builder`. The other fields of a builder_config stay.
+// There is one write for all keys that get the same configuration.
+Task<Result<bool>> LocalApi::change_builder_configs(SettingsChange change) {
+    std::set<PublicKey> get_list;
+    if (change.changes_builders) get_list.insert(change.keys.begin(), change.keys.end());
+    if (change.changes_builders && change.all) {
+        for (const PublicKey& key : keys_with_other_builders(change)) get_list.insert(key);
+    }
+    std::vector<PublicKey> keys = change.all ? registry_.keys() : std::vector<PublicKey>{};
+    keys.insert(keys.end(), change.keys.begin(), change.keys.end());
     std::map<std::string, SettingsChange> groups;
-    for (const PublicKey& key : change.all ? registry_.keys() : change.keys) {
-        if (key == kDefaultsKey || !overrides_builder(key, change)) continue;
+    for (const PublicKey& key : keys) {
+        const bool switches = key != kDefaultsKey && overrides_builder(key, change);
+        if (!switches && !get_list.contains(key)) continue;
         signing::BuilderSettings config =
             manager_.key_registry().choice(key).builder_config.value_or(signing::BuilderSettings{});
-        config.enabled = change.values.builder;
+        if (switches) config.enabled = change.values.builder;
+        if (get_list.contains(key)) config.builders = change.builders;
         SettingsChange& group = groups[signing::render_builder_settings(config)];
         group.settings.assign(1, Setting::kBuilderConfig);
-        group.values.builder_config = std::move(config);
+        if (config != signing::BuilderSettings{}) group.values.builder_config = std::move(config);
         group.keys.push_back(key);
     }
+    bool changed = false;
     for (auto& entry : groups) {
         SettingsChange& group = entry.second;
         const Result<bool> stored =
             co_await manager_.set_settings(std::move(group.keys), std::move(group.settings), std::move(group.values));
         HOLDFAST_CO_TRY(stored);
+        changed = changed || stored.value();
     }
-    co_return !groups.empty();
+    co_return changed;
 }
 
 Task<Result<LocalApi::Report>> LocalApi::change_alarms(AlarmChange change) {
@@ -213,7 +301,7 @@ Task<Result<LocalApi::Report>> LocalApi::change_settings(std::string body) {
         report.changed = report.changed || overridden.value();
     }
     copy = change.value();
-    const Result<bool> switched = co_await switch_builder_configs(std::move(copy));
+    const Result<bool> switched = co_await change_builder_configs(std::move(copy));
     if (!switched) co_return switched.error();
     report.changed = report.changed || switched.value();
     if (report.changed) log_info("Changed the proposer settings with `holdfast set`");
@@ -251,8 +339,11 @@ Task<net::Reply> LocalApi::answer(net::ServerRequest request) {
         text.object("confirmed", [&] {
             for (const auto& partner : partners) text.member(partner.first, partner.second);
         });
-        text.object("options", [&] { write_settings(text, manager_.dependencies().options); });
+        signing::KeySettings options = manager_.dependencies().options;
+        options.builder_config.reset();  // its URLs may hold secrets
+        text.object("options", [&] { write_settings(text, options); });
         text.object("defaults", [&] { duties::write_entry(text, registry_.find_unnamed({})); });
+        write_builder_urls(text, registry_);
         write_alarms_in_effect(text, manager_);
     });
     co_return net::make_response(200, "application/json", text.take_line());

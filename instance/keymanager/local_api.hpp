@@ -13,9 +13,9 @@ namespace holdfast::keymanager {
 
 class LocalApi {
 public:
-    // All references must outlive the object. `in_shares`: the keys are shares of a distributed validator.
-    LocalApi(Manager& manager, const duties::ValidatorRegistry& registry, bool in_shares)
-        : manager_{manager}, registry_{registry}, in_shares_{in_shares} {}
+    // All references must outlive the object. `is_dv_node`: a cluster lock sets the fee recipients and gas limits.
+    LocalApi(Manager& manager, const duties::ValidatorRegistry& registry, bool is_dv_node)
+        : manager_{manager}, registry_{registry}, is_dv_node_{is_dv_node} {}
 
     Task<net::Reply> answer(net::ServerRequest request);
 
@@ -25,7 +25,7 @@ private:
 
     Manager& manager_;
     const duties::ValidatorRegistry& registry_;
-    bool in_shares_;
+    bool is_dv_node_;
 
     [[nodiscard]] Result<void> check_partner_version() const;
     Task<Result<Report>> add_keys(std::string body);
@@ -34,7 +34,9 @@ private:
     Task<Result<Report>> change_settings(std::string body);
     Task<Result<Report>> change_alarms(AlarmChange change);
     [[nodiscard]] bool overrides_builder(const PublicKey& key, const SettingsChange& change) const;
-    Task<Result<bool>> switch_builder_configs(SettingsChange change);
+    [[nodiscard]] std::vector<PublicKey> keys_with_other_builders(const SettingsChange& change) const;
+    Task<Result<bool>> change_builder_configs(SettingsChange change);
+    void check_builders(const SettingsChange& change, Report& report) const;
     void check_effect(const SettingsChange& change, Report& report) const;
 };
 

@@ -11,7 +11,6 @@
 #include "shared/base/text.hpp"
 #include "shared/beacon/clients/unsupported_route.hpp"
 #include "shared/duties/attestation/dispute_watch.hpp"
-#include "shared/duties/proposal/mev_boost_warning.hpp"
 #include "shared/net/url.hpp"
 #include "shared/validator/clock/clock_comparison.hpp"
 #include "shared/validator/validator_set.hpp"
@@ -242,10 +241,6 @@ Task<bool> run_check(Executor executor, Clock& clock, beacon::BeaconNodes& nodes
     print_chain(nodes, out);
     print_nodes(nodes, to_short_hex(nodes.genesis().validators_root), out);
     const bool on_known_fork = print_forks(nodes, clock.now(), out);
-    if (wishes.proposers != nullptr) {
-        const std::string warning = duties::mev_boost_warning(*wishes.proposers, keys, nodes.spec());
-        if (!warning.empty()) out.warn(warning);
-    }
     print_protectors(quorum, out);
     SurveyOptions survey{wishes.doppelganger_detection, wishes.builder, {}};
     survey.validators = co_await print_keys(nodes, std::move(keys), limits.connect, out);

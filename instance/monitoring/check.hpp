@@ -8,7 +8,6 @@
 #include "healthcheck/drift.hpp"
 #include "instance/monitoring/check_report.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
-#include "shared/duties/registry/proposer_settings.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/protection/quorum_client.hpp"
 
@@ -24,7 +23,6 @@ struct CheckWishes {
     std::size_t threshold{1};  // of beacon nodes
     bool doppelganger_detection{true};
     bool builder{false};
-    const duties::ProposerSettings* proposers{nullptr};  // null: not checked
 };
 
 // The primary, where a secondary is checked; no `url`: none. What differs there fails the check; that it is down does not.

@@ -89,10 +89,12 @@ healthcheck::MachineFacts machine_facts(const Parts& parts, const StatusDocument
     healthcheck::MachineFacts facts{.shutdowns = parts.shutdowns,
                                     .restart_bound_applies = restart_bound_applies(status),
                                     .has_key_shares = parts.settings.in_shares(),
-                                    .keys_without_fee_recipient = parts.keys_without_fee_recipient,
+                                    .proposers = parts.proposers,
                                     .unsafe_fee_recipient = parts.unsafe_fee_recipient};
     if (status.health.state == healthcheck::state::kStarting) facts.start = {parts.start_waits_for};
     if (parts.driver == nullptr || parts.engine->duties() == nullptr) return facts;
+    if (const std::vector<beacon::ForkWarning>& forks = parts.nodes->fork_warnings(); !forks.empty())
+        facts.upgrade_deadline = parts.engine->slots()->start_of(parts.nodes->spec().first_slot(forks.front().epoch));
     const validator::EngineReports& reports = parts.engine->reports();
     for (const validator::RefusingNode& node : reports.refusing_nodes())
         facts.refusing_nodes.push_back({node.url, node.detail});

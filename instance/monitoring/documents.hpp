@@ -47,7 +47,7 @@ struct Parts {
     std::optional<healthcheck::HealthSummary> startup_health{};  // StartupPeer::health()
     healthcheck::CleanShutdowns shutdowns{};
     healthcheck::StartFacts::Wait start_waits_for{};
-    std::size_t keys_without_fee_recipient{0};
+    healthcheck::ProposerFacts proposers{};
     std::string unsafe_fee_recipient{};
     const distributed::DistributedNode* dv_node{nullptr};
 };

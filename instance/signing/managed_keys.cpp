@@ -83,6 +83,8 @@ keymanager::ManagerDependencies ManagedKeys::manager_dependencies() {
                                          new_run()};
     deps.retired = {settings_.keymanager_retired.begin(), settings_.keymanager_retired.end()};
     deps.options = registry_.options().defaults;
+    if (const auto& builders = registry_.options().builders)
+        deps.options.builder_config = signing::BuilderSettings{.builders = builders};
     deps.option_dates = date_options(settings_, clock_.now());
     deps.alarm_options = alarm_options(settings_, clock_.now());
     return deps;

@@ -106,7 +106,7 @@ private:
     keymanager::Manager manager_;
     keymanager::KeySync key_sync_{manager_};
     keymanager::Api api_;
-    keymanager::LocalApi local_api_{manager_, registry_, settings_.in_shares()};
+    keymanager::LocalApi local_api_{manager_, registry_, !settings_.cluster_node.empty()};
     signing::LoadedKeys loaded_;  // held until attach()
     ManagedBackends backends_;
     LogThrottle sync_problem_;

@@ -45,7 +45,8 @@ Suspension suspension_of(const validator::Engine& engine, const PublicKey& key) 
     return safety.doppelganger().allows(key) ? Suspension::kNone : Suspension::kDoppelgangerCheck;
 }
 
-ValidatorRow make_row(const validator::Engine& engine, const duties::ValidatorRegistry& registry, const PublicKey& key) {
+ValidatorRow make_row(const validator::Engine& engine, const duties::ValidatorRegistry& registry, const PublicKey& key,
+                      bool has_gloas) {
     const duties::RegistryEntry entry = registry.find(key);
     ValidatorRow row{key};
     if (const PublicKey share = registry.share_key(key); share != key) row.share = share;
@@ -53,7 +54,7 @@ ValidatorRow make_row(const validator::Engine& engine, const duties::ValidatorRe
     row.disabled = registry.is_disabled(key) || registry.is_excluded_by_peer(registry.share_key(key));
     if (!row.disabled) row.chain = engine.validators().find(key);
     if (row.chain && row.chain->attests()) row.suspension = suspension_of(engine, key);
-    if (!registry.proposers().behind_middleware) {
+    if (has_gloas || !registry.proposers().behind_middleware) {
         row.fee_recipient = entry.settings.fee_recipient;
         row.builder = registry.proposers().uses_builder(key);
     }
@@ -77,8 +78,9 @@ Task<std::unique_ptr<const ValidatorList>> build_validator_list(const validator:
     const std::vector<PublicKey> keys = listed_keys(engine, registry);
     std::vector<ValidatorRow> rows;
     rows.reserve(keys.size());
+    const bool has_gloas = spec.forks().back().name >= ethereum::ForkName::kGloas;
     for (const PublicKey& key : keys) {
-        rows.push_back(make_row(engine, registry, key));
+        rows.push_back(make_row(engine, registry, key, has_gloas));
         if (ValidatorRow& row = rows.back(); row.chain) row.last_duty = last_duty_of(engine, *row.chain, now);
         if (rows.size() % kRowsPerStep == 0) co_await pause();
     }

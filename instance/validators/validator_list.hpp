@@ -27,7 +27,7 @@ struct ValidatorRow {
     bool disabled{false};
     Suspension suspension{Suspension::kNone};
     std::optional<Address> fee_recipient{};
-    std::optional<bool> builder{};  // nothing behind a DV middleware, which also chooses the fee recipient
+    std::optional<bool> builder{};  // nothing behind a DV middleware, until Gloas is scheduled
     // The known duties of the current and the next epoch.
     std::vector<Slot> attestations{};
     std::vector<Slot> proposals{};

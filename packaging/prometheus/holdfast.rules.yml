@@ -232,12 +232,16 @@ groups:
           summary: "Protector {{ $labels.member }} of the signer is unavailable. The quorum can still tolerate another failure."
           description: "Run `holdfast protection status` to see why."
           runbook: "operate/alerts.md#holdfastprotectordown"
+      # With the wait of an hour, it is critical for the last day.
       - alert: HoldfastCertificateEnding
         expr: |
-          min by (pair, job, instance) ({__name__=~"holdfast(_protector|_signer|_signer_server)?_(certificate|ca)_expiry_seconds"} > 0) - time() < 30 * 86400
-          unless on (pair, instance) holdfast:reports_problems
+          (
+            label_replace(min by (pair, job, instance) ({__name__=~"holdfast(_protector|_signer|_signer_server)?_(certificate|ca)_expiry_seconds"} > 0) - time() <= 25 * 3600, "severity", "critical", "", "")
+            or ignoring (severity)
+            label_replace(min by (pair, job, instance) ({__name__=~"holdfast(_protector|_signer|_signer_server)?_(certificate|ca)_expiry_seconds"} > 0) - time() < 30 * 86400, "severity", "warning", "", "")
+          ) unless on (pair, instance) holdfast:reports_problems
         for: 1h
-        labels: {severity: warning, code: certificate_expires}
+        labels: {severity: "{{ $labels.severity }}", code: certificate_expires}
         annotations:
           summary: "A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
           description: "Run `holdfast setup renew` on that machine. The certificates are reloaded without a restart."

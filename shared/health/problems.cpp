@@ -530,7 +530,7 @@ constexpr std::array kProblemRows{
                .check = Check::kForks,
                .component = kFork,
                .effect = Effect::kNone,
-               .sentence = "an upgrade is due before the next network fork",
+               .sentence = "an upgrade is due before the next network fork{value}",
                .action = "Upgrade Holdfast or the beacon node, as the detail says.",
                .ended = "the software supports the network's forks",
                .needs_detail = true},
@@ -794,7 +794,9 @@ constexpr std::array kProblemRows{
                .effect = Effect::kNone,
                .during_reboot = true,
                .sentence = "the beacon node cannot use the builder, so blocks may earn less",
-               .action = "Check that the node has a builder configured, and that MEV-Boost runs and reaches its relays.",
+               .action =
+                   "Before the Gloas fork, check that the node has a builder configured, and that MEV-Boost runs and reaches "
+                   "its relays. From the fork on, check that the node reaches the listed builders.",
                .ended = "the beacon node can use the builder again",
                .needs_detail = true},
     ProblemRow{.code = Code::kValidatorsUnknown,
@@ -1089,6 +1091,32 @@ constexpr std::array kProblemRows{
                .action = "Run `sudo holdfast check` on {machine}, which shows the command that protects it.",
                .ended = "the secret files are protected again",
                .needs_detail = true},
+    ProblemRow{.code = Code::kMevBoostEnds,
+               .name = "mev_boost_ends",
+               .effect = Effect::kNone,
+               .shared = true,
+               .sentence = "MEV-Boost {value}, and no builders are listed to replace it, so blocks may earn less",
+               .action =
+                   "List builders with `sudo holdfast set --builder-urls URL`. To use only the bids of the p2p network, run "
+                   "`sudo holdfast set --builder-urls none`.",
+               .ended = "the builders for the Gloas fork are chosen"},
+    ProblemRow{.code = Code::kGasLimitDiffers,
+               .name = "gas_limit_differs",
+               .effect = Effect::kNone,
+               .shared = true,
+               .sentence = "from the Gloas fork on, your blocks target a gas limit of {value}",
+               .action = "Follow the chain with `sudo holdfast set --gas-limit-source schedule`. To keep your value, run `sudo "
+                         "holdfast set --gas-limit-source configured`.",
+               .ended = "the gas limit is the chain's, or you have confirmed yours"},
+    ProblemRow{.code = Code::kGasLimitIgnored,
+               .name = "gas_limit_ignored",
+               .effect = Effect::kNone,
+               .shared = true,
+               .sentence = "with builders off, your blocks ignore a settings file's gas limit of {value}",
+               .action =
+                   "Keep following the chain with `sudo holdfast set --gas-limit-source schedule`. To apply that value, run "
+                   "`sudo holdfast set --gas-limit-source configured`.",
+               .ended = "no gas limit is ignored without your decision any more"},
     ProblemRow{.code = Code::kUnknown,
                .name = "unknown",
                .effect = Effect::kNone,

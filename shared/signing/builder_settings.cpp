@@ -4,6 +4,7 @@
 #include <array>
 #include <boost/asio/ip/address_v6.hpp>
 #include <cstddef>
+#include <utility>
 
 #include "shared/net/url.hpp"
 
@@ -89,6 +90,20 @@ Result<ExternalBuilder> builder_at(std::string_view url) {
         return failure(ErrorCode::kInvalidArgument, "'" + net::redact(url) + "' has no host, or is longer than 2048 bytes");
     }
     return ExternalBuilder{std::string{url}, {auth_data.begin(), auth_data.end()}};
+}
+
+Result<std::vector<ExternalBuilder>> parse_builder_urls(const std::vector<std::string>& urls) {
+    std::vector<ExternalBuilder> builders;
+    if (urls.size() > kBuildersMax) return failure(ErrorCode::kInvalidArgument, "at most 64 builders are allowed");
+    if (std::ranges::count(urls, "none") > 0) {
+        if (urls.size() > 1) return failure(ErrorCode::kInvalidArgument, "give either URLs or none");
+        return builders;
+    }
+    for (const std::string& url : urls) {
+        HOLDFAST_TRY(ExternalBuilder builder, builder_at(url));
+        if (std::ranges::count(builders, builder) == 0) builders.push_back(std::move(builder));
+    }
+    return builders;
 }
 
 }  // namespace holdfast::signing

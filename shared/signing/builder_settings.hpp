@@ -43,5 +43,7 @@ struct BuilderSettings {
 // shortest form, in brackets. kInvalidArgument if the URL is invalid or too long. Specification: builder-specs,
 // gloas/validator.md, get_default_auth_data.
 [[nodiscard]] Result<ExternalBuilder> builder_at(std::string_view url);
+// The value of --builder-urls: at most kBuildersMax URLs, or only "none" for an empty list. A repeated URL counts once.
+[[nodiscard]] Result<std::vector<ExternalBuilder>> parse_builder_urls(const std::vector<std::string>& urls);
 
 }  // namespace holdfast::signing

@@ -8,9 +8,19 @@
 
 namespace holdfast::signing {
 
+std::string_view to_string(GasLimitSource source) { return source == GasLimitSource::kSchedule ? "schedule" : "configured"; }
+
+Result<GasLimitSource> parse_gas_limit_source(std::string_view text) {
+    for (const GasLimitSource source : {GasLimitSource::kSchedule, GasLimitSource::kConfigured}) {
+        if (text == to_string(source)) return source;
+    }
+    return failure(ErrorCode::kInvalidArgument, "expected schedule or configured");
+}
+
 void KeySettings::fill_up(const KeySettings& weaker) {
     if (!fee_recipient) fee_recipient = weaker.fee_recipient;
     if (!gas_limit) gas_limit = weaker.gas_limit;
+    if (!gas_limit_source) gas_limit_source = weaker.gas_limit_source;
     if (!graffiti) graffiti = weaker.graffiti;
     if (!builder) builder = weaker.builder;
     if (!builder_boost_factor) builder_boost_factor = weaker.builder_boost_factor;

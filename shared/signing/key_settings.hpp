@@ -15,6 +15,12 @@ namespace holdfast::signing {
 // is only a fallback.
 inline constexpr std::uint64_t kBuilderAlways = ~std::uint64_t{0};
 
+// The operator's decision between a configured gas limit and the chain's schedule.
+enum class GasLimitSource : std::uint8_t { kSchedule, kConfigured };
+// "schedule" or "configured".
+[[nodiscard]] std::string_view to_string(GasLimitSource source);
+[[nodiscard]] Result<GasLimitSource> parse_gas_limit_source(std::string_view text);
+
 struct KeySettings {
     std::optional<Address> fee_recipient{};
     std::optional<std::uint64_t> gas_limit{};
@@ -22,7 +28,8 @@ struct KeySettings {
     std::optional<bool> builder{};   // register with builders and use their blocks
     std::optional<std::uint64_t> builder_boost_factor{};
     std::optional<BuilderSettings> builder_config{};
-    std::optional<bool> strict_fee_recipient{};  // propose no block that pays another address
+    std::optional<bool> strict_fee_recipient{};        // propose no block that pays another address
+    std::optional<GasLimitSource> gas_limit_source{};  // only among the defaults
 
     [[nodiscard]] bool empty() const { return *this == KeySettings{}; }
     // Fills the unset fields from `weaker`.

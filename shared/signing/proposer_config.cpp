@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "shared/base/base64.hpp"
 #include "shared/base/text.hpp"
 #include "shared/signing/builder_settings_json.hpp"
 #include "shared/signing/yaml.hpp"
@@ -44,6 +45,26 @@ std::optional<bool> switch_in(Fields& fields, const char* name) {
         if (word == "no" || word == "n" || word == "off") return false;
     }
     return fields.boolean(name);
+}
+
+// Prysm writes bytes in base64. Any other value is returned unchanged.
+Json::Value base64_as_hex(const Json::Value& value) {
+    const std::string text = value.isString() ? value.asString() : "";
+    if (text.size() < 4 || text.starts_with("0x")) return value;
+    const std::size_t padding = static_cast<std::size_t>(std::count(text.end() - 2, text.end(), '='));
+    std::vector<std::uint8_t> bytes(text.size() / 4 * 3 - padding);
+    return from_base64(text, bytes) ? Json::Value{to_hex(bytes.data(), bytes.size())} : value;
+}
+
+// Converts Prysm's spellings in one entry of a list of builders to those of the Keymanager API.
+Json::Value with_standard_spellings(Json::Value entry) {
+    if (!entry.isObject()) return entry;
+    if (Json::Value keys; !entry.isMember("builder_pubkeys") && entry.removeMember("pubkeys", &keys))
+        entry["builder_pubkeys"] = std::move(keys);
+    if (entry.isMember("auth_data")) entry["auth_data"] = base64_as_hex(entry["auth_data"]);
+    if (!entry.isMember("builder_pubkeys") || !entry["builder_pubkeys"].isArray()) return entry;
+    for (Json::Value& key : entry["builder_pubkeys"]) key = base64_as_hex(key);
+    return entry;
 }
 
 // Reads the entries of one file, the defaults first.
@@ -93,6 +114,23 @@ private:
         }
     }
 
+    // Unlike the Keymanager API, a file may repeat a builder. The first entry counts.
+    std::vector<ExternalBuilder> read_builders(Json::Value list, std::vector<std::string>& problems) {
+        for (Json::Value& entry : list) entry = with_standard_spellings(entry);
+        std::vector<ExternalBuilder> builders;
+        for (ExternalBuilder& builder : read_builder_list(list, "", problems)) {
+            const auto is_same = [&](const ExternalBuilder& one) {
+                return one.url == builder.url && one.auth_data == builder.auth_data;
+            };
+            if (std::ranges::any_of(builders, is_same)) {
+                ignored_.insert("a repeated entry of builder.builders");
+            } else {
+                builders.push_back(std::move(builder));
+            }
+        }
+        return builders;
+    }
+
     void read_builder(Fields builder, KeySettings& settings) {
         settings.builder = switch_in(builder, "enabled");
         if (!settings.gas_limit) settings.gas_limit = builder.gas_limit("gas_limit");
@@ -107,7 +145,10 @@ private:
         for (const char* name : {"builders", "min_bid", "max_execution_payment"}) {
             if (!builder.has(name)) continue;
             std::vector<std::string> problems;
-            BuilderSettings config = read_builder_settings(builder.select({name}), "", problems);
+            const Json::Value field = builder.select({name});
+            BuilderSettings config = field.isMember("builders")
+                                         ? BuilderSettings{.builders = read_builders(field[name], problems)}
+                                         : read_builder_settings(field, "", problems);
             for (const std::string& problem : problems) ignored_.insert("builder." + problem);
             if (problems.empty()) settings.fill_up({.builder_config = std::move(config)});
         }

@@ -83,30 +83,16 @@ class DrillWithRemoteSigner(SmallRig):
         self.assertEqual([], [kind for kind in signer.count() if kind.startswith(("ATTESTATION", "BLOCK"))])
 
 
-class EndOfMevBoost(SmallRig):
-    sim_options = ("--gloas-epoch", 1000)
-    warning = "MEV-Boost is not used from the Gloas fork on (epoch 1000), and 8 keys have no list of builders"
-
-    def test_the_check_and_the_log_warn_once(self) -> None:
-        self.assertEqual(1, self.check("--builder").count(self.warning))
-        self.assertNotIn("MEV-Boost", self.check())
-        self.assertNotIn("MEV-Boost", self.check("--builder", "--builder-urls", Server(Handler).url))
-        primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, [*PAID, "--builder"]).wait_ready()
-        self.chain.time.wait_slot(10)
-        self.assertEqual(1, primary.process.log().count(self.warning))
-
-
 class GnosisGasLimit(SmallRig):
     preset = "gnosis"
     fork = "fulu"  # registrations end with Gloas
     sim_options = (*FINALIZING, "--genesis-fork-version", "0x00000064")
 
     def test_registrations(self) -> None:
-        primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, [*PAID, "--builder"]).wait_ready()
+        Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, [*PAID, "--builder"]).wait_ready()
         limits = wait_until(lambda: set(re.findall(r'"gas_limit": "?(\d+)', json.dumps(http_json.get(self.chain.admin + "/registrations")))),
                             TIMEOUT, "registrations")
         self.assertEqual({"17000000"}, limits)
-        self.assertNotIn("MEV-Boost is not used", primary.process.log())
 
     def test_a_new_cluster_lock(self) -> None:
         folder = self.run_.path("shares")

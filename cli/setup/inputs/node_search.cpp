@@ -23,6 +23,7 @@ Task<Result<void>> fetch_node_info(beacon::BeaconNode& node, SteadyTime deadline
     seen.sync = sync.value();
     seen.chain = chain.value().identity;
     seen.genesis_fork_version = chain.value().fork_version;
+    seen.gloas_epoch = chain.value().gloas_epoch;
     co_return success();
 }
 

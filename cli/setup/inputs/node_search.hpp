@@ -24,6 +24,7 @@ struct ProbedNode {
     beacon::SyncStatus sync;
     std::optional<protection::ChainIdentity> chain;
     ForkVersion genesis_fork_version{};
+    std::optional<Epoch> gloas_epoch{};
     [[nodiscard]] bool responds() const { return chain.has_value(); }
 };
 

@@ -158,9 +158,15 @@ Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, c
     }
     std::ranges::move(find_node_differences(flags.beacon_nodes, flags.threshold, options), std::back_inserter(differences));
     std::ranges::move(find_alarm_differences(flags.alarms(), options), std::back_inserter(differences));
-    if (flags.builder && !stored.builder.value_or(option_text(options, "builder") == "true")) {
+    if (flags.builders.enabled && !stored.builder.value_or(option_text(options, "builder") == "true")) {
         differences.emplace_back("builder: not applied; change it with `holdfast set --builder on`");
     }
+    const auto listed = stored.builder_config && stored.builder_config->builders
+                            ? Result<std::vector<signing::ExternalBuilder>>{*stored.builder_config->builders}
+                            : signing::parse_builder_urls(option_list(options, "builder-urls"));
+    const auto wanted = signing::parse_builder_urls(flags.builders.urls);
+    if (!flags.builders.urls.empty() && listed && wanted && listed.value() != wanted.value())
+        differences.emplace_back("builder-urls: not applied; change them with `holdfast set --builder-urls`");
     for (const std::string& option : flags.signers.differences(options)) differs(option, option);
     if (ports.status != Ports{}.status && !option_text(options, "listen").ends_with(":" + std::to_string(ports.status))) {
         differs("status-port", "listen");

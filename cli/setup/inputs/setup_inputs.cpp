@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "cli/ask.hpp"
 #include "cli/chains.hpp"
 #include "cli/command.hpp"
 #include "cli/exits/exit_chain.hpp"
@@ -20,6 +21,7 @@
 #include "cli/setup/inputs/setup_differences.hpp"
 #include "cli/setup/key_transfer.hpp"
 #include "cli/typed_path.hpp"
+#include "shared/base/output.hpp"
 #include "shared/base/text.hpp"
 #include "shared/duties/registry/proposer_settings.hpp"
 #include "shared/ethereum/unsafe_address.hpp"
@@ -122,13 +124,22 @@ void SetupFlags::declare(OptionSet& set) {
                 .in_file = false},
                new_validators);
     set.toggle({.name = "builder", .help = "accept builders' blocks; until the Gloas fork, these come from MEV-Boost"},
-               builder);
+               builders.enabled);
+    set.list({.name = "builder-urls",
+              .value = "URL,URL",
+              .help = "with --builder, builders that the beacon nodes query for bids from Gloas on; `none` uses only the bids "
+                      "of the p2p network",
+              .standard = "not set"},
+             builders.urls);
     alarm_urls.declare(set);
     set.toggle({.name = keymanager::kExternalMonitoringOption,
                 .help = "other monitoring alerts you, so do not ask for alarms or warn that they are missing"},
                external_monitoring);
     set.check_with([this](Problems& problems) {
         keys.check(problems);
+        if (const auto urls = signing::parse_builder_urls(builders.urls); !urls)
+            problems.push_back("builder-urls: " + urls.error().message);
+        if (!builders.urls.empty() && !builders.enabled) problems.emplace_back("builder-urls: has no effect without --builder");
         if (const auto ports = ports_of(node_ports); !ports) problems.push_back("node-ports: " + ports.error().message);
     });
 }
@@ -174,7 +185,8 @@ OptionValues SetupInputs::instance_options() const {
     options.emplace("on-slashing", OptionValue::text("halt-all"));
     if (!fee_recipient_file.empty()) options.emplace("fee-recipient-file", OptionValue::text(fee_recipient_file));
     if (threshold > 0) options.emplace(kThresholdOption, threshold_value(threshold));
-    if (builder) options.emplace("builder", OptionValue::enabled());
+    if (builders.enabled) options.emplace("builder", OptionValue::enabled());
+    if (!builders.urls.empty()) options.emplace("builder-urls", OptionValue{OptionValue::Form::kList, builders.urls});
     if (allow_unsafe_address) options.emplace(ethereum::kAllowUnsafeAddressOption, OptionValue::enabled());
     return options;
 }
@@ -194,7 +206,8 @@ Result<SetupInputs> InputCollector::collect() {
     HOLDFAST_TRY(collect_fee_recipient());
     HOLDFAST_TRY(collect_history());
     if (!problems_.empty()) return invalid_input("options are missing or invalid; nothing was written");
-    HOLDFAST_TRY(collect_builder());
+    HOLDFAST_TRY(inputs_.builders,
+                 choose_builders(flags_.builders, gloas_time(inputs_.chain, gloas_epoch_), wall_now(), prompter_));
     HOLDFAST_TRY(const duties::ValidatorRegistry registry, inputs_.registry());
     print_builder(registry);
     print_fee_recipients(registry);
@@ -268,6 +281,7 @@ Result<void> InputCollector::accept_nodes(const std::vector<ProbedNode>& nodes) 
     inputs_.chain = *first->chain;
     queried_node_ = first->url;
     genesis_fork_version_ = first->genesis_fork_version;
+    gloas_epoch_ = first->gloas_epoch;
     inputs_.beacon_nodes.clear();
     // A responding node goes first, because one-off queries use the first node.
     inputs_.beacon_nodes.push_back(first->url);
@@ -423,20 +437,13 @@ Result<void> InputCollector::accept_history(const std::string& file) {
 }
 
 // The previous client had this as a flag, which its folder does not show.
-Result<void> InputCollector::collect_builder() {
-    inputs_.builder = flags_.builder;
-    if (!inputs_.builder && prompter_.possible()) {
-        HOLDFAST_TRY(inputs_.builder, prompter_.agree("Use MEV-Boost? Your beacon nodes must be connected to it", false));
-    }
-    return success();
-}
-
 void InputCollector::print_builder(const duties::ValidatorRegistry& registry) const {
-    const auto own = std::ranges::count_if(
-        inputs_.all_keys(), [&](const PublicKey& key) { return registry.find(key).settings.builder != inputs_.builder; });
+    const auto own = std::ranges::count_if(inputs_.all_keys(), [&](const PublicKey& key) {
+        return registry.find(key).settings.builder != inputs_.builders.enabled;
+    });
     const std::string except =
         own == 0 ? "" : ", except for " + count_of(static_cast<std::size_t>(own), "key") + " with a per-key setting";
-    print_line(inputs_.builder ? "MEV-Boost: on" + except : "MEV-Boost: off" + except + "; --builder turns it on");
+    print_text(describe_builders(inputs_.builders, except, gloas_time(inputs_.chain, gloas_epoch_), wall_now()));
 }
 
 void InputCollector::print_fee_recipients(const duties::ValidatorRegistry& registry) const {

@@ -11,6 +11,7 @@
 #include "cli/layout.hpp"
 #include "cli/prompter.hpp"
 #include "cli/setup/alarms/alarm_flags.hpp"
+#include "cli/setup/inputs/builder_choice.hpp"
 #include "cli/setup/inputs/node_search.hpp"
 #include "cli/setup/inputs/signer_choice.hpp"
 #include "shared/base/config.hpp"
@@ -31,7 +32,7 @@ struct SetupFlags {
     std::string chain;          // chain name; if set, no beacon node is queried
     bool new_validators{false};
     bool allow_unsafe_address{false};
-    bool builder{false};
+    BuilderChoice builders;
     SignerChoice signers;
     AlarmFlags alarm_urls;
     bool external_monitoring{false};
@@ -51,7 +52,7 @@ struct SetupInputs {
     std::string fee_recipient;  // empty: none
     std::string history;        // empty: none
     bool allow_unsafe_address{false};
-    bool builder{false};
+    BuilderChoice builders;
     SignerChoice signers;
     std::vector<PublicKey> remote_keys;  // at the signers, and neither in `keys` nor disabled
     std::string fee_recipient_file;      // Rocket Pool's, to be followed; empty: none
@@ -83,6 +84,7 @@ private:
     std::string queried_node_;                         // a beacon node that responds
     std::size_t active_{0};                            // active validators, according to that node
     std::optional<ForkVersion> genesis_fork_version_;  // likewise
+    std::optional<Epoch> gloas_epoch_;                 // likewise
     std::vector<std::string> synced_nodes_;
     std::string foreign_deposits_;            // a warning about the key folder's deposit data
     std::set<Address> withdrawal_addresses_;  // of that data
@@ -104,7 +106,6 @@ private:
     void check_folder_addresses();
     Result<void> collect_history();
     Result<void> accept_history(const std::string& file);
-    Result<void> collect_builder();
     void print_validators();
     void print_builder(const duties::ValidatorRegistry& registry) const;
     void print_fee_recipients(const duties::ValidatorRegistry& registry) const;

@@ -30,6 +30,7 @@ constexpr const char* kSetExamples =
     "  sudo holdfast set                          shows the current defaults and alarms\n"
     "  sudo holdfast set --alarms                 asks for a notification URL and a ping URL\n"
     "  sudo holdfast set --fee-recipient ADDRESS --builder on\n"
+    "  sudo holdfast set --builder-urls https://builder.example.com\n"
     "  sudo holdfast set --graffiti hello --validators 0x8f..\n"
     "  sudo holdfast set --add-beacon-node http://10.0.1.9:5052 --attestation-threshold 1\n"
     "\n"
@@ -38,12 +39,13 @@ constexpr const char* kSetExamples =
     "\n"
     "Exit codes: 0 done, 3 stored, but not confirmed by the other instance, or overridden for all validators,\n"
     "1 failed, 2 usage error.\n";
-// The settings that this command changes, by the names of their options.
 constexpr std::uint64_t kPlausibleGasLimitMin = 1'000'000;
-constexpr std::array<std::string_view, 5> kSettable{"fee-recipient", "builder", "builder-boost-factor", "gas-limit",
-                                                    "graffiti"};
+// The settings that this command changes, by the names of their options.
+constexpr std::array<std::string_view, 7> kSettable{
+    "fee-recipient", "builder", "builder-boost-factor", "builder-urls", "gas-limit", "gas-limit-source", "graffiti"};
 
 std::string field_of(std::string_view option) {
+    if (option == "builder-urls") return "builder_config";
     std::string name{option};
     std::ranges::replace(name, '-', '_');
     return name;
@@ -58,6 +60,7 @@ struct SetOptions {
     std::uint64_t gas_limit{0};
     bool builder{false};
     std::uint64_t boost_factor{0};
+    std::vector<std::string> builder_urls;
     std::vector<std::string> unset;
     std::vector<std::string> validators;
     instance::NodeChange nodes;
@@ -84,8 +87,21 @@ struct SetOptions {
                     .help = "weight of a builder's bid when it is compared with a locally built block",
                     .standard = kUnchanged},
                    boost_factor, {});
+        set.list(
+            {.name = "builder-urls",
+             .value = "URL,URL",
+             .help =
+                 "builders that the beacon nodes query for bids from Gloas on; `none` uses only the bids of the p2p network",
+             .standard = kUnchanged},
+            builder_urls);
         set.number({.name = "gas-limit", .value = "GAS", .help = "gas limit", .standard = kUnchanged}, gas_limit,
                    {1, ~std::uint64_t{0} >> 1U});
+        set.choice(
+            {.name = "gas-limit-source",
+             .help = "schedule or configured: which gas limit applies where a configured one differs from the chain's schedule",
+             .standard = kUnchanged},
+            values.gas_limit_source,
+            {{"schedule", signing::GasLimitSource::kSchedule}, {"configured", signing::GasLimitSource::kConfigured}});
         set.text({.name = "graffiti", .value = "TEXT", .help = "graffiti, at most 32 bytes"}, graffiti);
         set.toggle({.name = "alarms", .help = "ask for a notification URL and a ping URL, and test them", .in_file = false},
                    alarms.ask);
@@ -113,9 +129,9 @@ struct SetOptions {
                    nodes.force);
         target.declare_for_change(set);
         set.record_in(given);
-        set.set_common({"fee-recipient", "builder", "builder-boost-factor", "gas-limit", "graffiti", "unset", "validators",
-                        "add-beacon-node", "remove-beacon-node", "beacon-nodes", kThresholdOption, "alarms", "notify-file",
-                        "ping-url-file", keymanager::kExternalMonitoringOption});
+        set.set_common({"fee-recipient", "builder", "builder-boost-factor", "builder-urls", "gas-limit", "gas-limit-source",
+                        "graffiti", "unset", "validators", "add-beacon-node", "remove-beacon-node", "beacon-nodes",
+                        kThresholdOption, "alarms", "notify-file", "ping-url-file", keymanager::kExternalMonitoringOption});
         set.check_with([this](Problems& problems) { check(problems); });
     }
 
@@ -147,11 +163,13 @@ struct SetOptions {
             print_error_text("warning: gas-limit is in gas, not in millions, and this value makes your blocks smaller\n");
         if (given.contains("builder")) values.builder = builder;
         if (given.contains("builder-boost-factor")) values.builder_boost_factor = boost_factor;
+        if (!builder_urls.empty())
+            parse("builder-urls", signing::parse_builder_urls(builder_urls), values.builder_config.emplace().builders);
         for (const std::string& name : unset) {
             if (std::ranges::find(kSettable, name) == kSettable.end()) {
                 problems.push_back("unset: '" + name +
-                                   "' is not one of fee-recipient, builder, builder-boost-factor, gas-limit, graffiti, notify, "
-                                   "ping-url, external-monitoring");
+                                   "' is not one of fee-recipient, builder, builder-boost-factor, builder-urls, gas-limit, "
+                                   "gas-limit-source, graffiti, notify, ping-url, external-monitoring");
             }
             if (given.contains(name)) problems.push_back("unset: --" + name + " is given too");
         }
@@ -167,10 +185,22 @@ struct SetOptions {
     }
 };
 
+std::vector<std::string> builder_urls_row(const Json::Value& builders) {
+    const std::string origin = text_in(builders, "origin");
+    if (origin.empty() || origin == "none") return {"builder-urls", "not set", ""};
+    std::string urls;
+    for (const Json::Value& url : items(part(builders, "urls"))) urls += (urls.empty() ? "" : ",") + text_of(url);
+    return {"builder-urls", urls.empty() ? "none" : urls, origin};
+}
+
 void print_defaults(const Json::Value& response) {
     const Json::Value& defaults = part(response, "defaults");
     TextTable table{{"DEFAULT", "VALUE", "ORIGIN"}};
     for (const std::string_view option : kSettable) {
+        if (option == "builder-urls") {
+            table.add(builder_urls_row(part(response, "builder_urls")));
+            continue;
+        }
         const std::string field = field_of(option);
         const Json::Value& value = part(defaults, field.c_str());
         std::string text = value.isNull() ? "not set" : text_of(value);
@@ -204,6 +234,8 @@ int change_settings(const SetOptions& options, const LocalInstance& instance) {
     });
     const Result<Json::Value> response = instance.call("POST", "/v1/settings", json.take_line());
     if (!response) return fail(kSetProgram, response.error().message);
+    if (options.values.gas_limit_source && !response.value().isMember("builder_urls"))
+        return fail(kSetProgram, "gas-limit-source: the running instance is an earlier version; restart it, and repeat this");
     if (options.keys.empty()) print_defaults(response.value());
     print_format("Stored at %s. `holdfast keys list` shows each validator's settings.\n",
                  LocalInstance::confirmed(response.value()).c_str());
@@ -268,7 +300,8 @@ int run_set(const Words& words) {
     options.declare(set);
     Words none;
     const Form form{.program = kSetProgram,
-                    .repeatable = {"unset", "validators", "beacon-nodes", "add-beacon-node", "remove-beacon-node", "notify"}};
+                    .repeatable = {"unset", "validators", "beacon-nodes", "add-beacon-node", "remove-beacon-node", "notify",
+                                   "builder-urls"}};
     if (const auto code = read_words(set, form, words, none)) return *code;
     const Result<LocalInstance> instance = LocalInstance::find(options.target.layout().settings(), true);
     if (!instance) return fail(kSetProgram, instance.error().message);

@@ -10,7 +10,6 @@
 #include "shared/base/log.hpp"
 #include "shared/beacon/clients/consensus_clients.hpp"
 #include "shared/beacon/messages/proposers.hpp"
-#include "shared/duties/proposal/mev_boost_warning.hpp"
 #include "shared/duties/proposal/signed_ahead.hpp"
 #include "shared/ethereum/gas_limit.hpp"
 #include "shared/ethereum/signing_root.hpp"
@@ -50,7 +49,6 @@ BuilderRegistrations::BuilderRegistrations(const DutyParts& parts, PreparationSe
 
 Task<void> BuilderRegistrations::send_due(Slot slot, Proposals proposals) {
     if (!settings_.anybody_uses_builders()) co_return;
-    warn_about_mev_boost(parts_.epoch_of(slot));
     if (parts_.fork_of(slot) >= ethereum::ForkName::kGloas) {
         signed_.clear();
         start_over();
@@ -89,17 +87,6 @@ Task<void> BuilderRegistrations::send_due(Slot slot, Proposals proposals) {
 
 bool BuilderRegistrations::is_withheld(Slot slot) const {
     return (settings_.prepare_on_duty_only || settings_.register_on_duty_only) && !parts_.may_perform(slot);
-}
-
-// Checked in every epoch, because an upgraded beacon node can announce the fork at any time.
-void BuilderRegistrations::warn_about_mev_boost(Epoch epoch) {
-    if (mev_boost_warned_ || validators_().empty() || std::exchange(mev_boost_checked_, epoch) == epoch) return;
-    std::vector<PublicKey> keys;
-    keys.reserve(validators_().size());
-    for (const auto& [key, index] : validators_()) keys.push_back(key);
-    const std::string warning = mev_boost_warning(settings_, keys, parts_.nodes.spec());
-    mev_boost_warned_ = !warning.empty();
-    if (mev_boost_warned_) log_warn("{}", warning);
 }
 
 void BuilderRegistrations::start_over() {

@@ -64,10 +64,7 @@ private:
     std::vector<std::vector<Turn>> turns_;  // all validators, by slot within the epoch
     std::unordered_map<PublicKey, beacon::SignedRegistration> signed_;
     std::uint64_t accepted_{0};
-    std::optional<Epoch> mev_boost_checked_;
-    bool mev_boost_warned_{false};
 
-    void warn_about_mev_boost(Epoch epoch);
     void start_over();
     [[nodiscard]] std::vector<PublicKey> due(Slot slot, const Proposals& proposals);
     // Examines every validator and rebuilds turns_.

@@ -112,7 +112,7 @@ BlockExpectation ProposalDuty::expectation(const Work& work) const {
     expected.parents = work.parents;
     if (settings_.behind_middleware) {
         expected.randao_reveal.reset();
-        expected.fee_recipient.reset();
+        if (expected.fork < ethereum::ForkName::kGloas) expected.fee_recipient.reset();
         expected.use_builder = true;
     }
     return expected;
@@ -161,7 +161,8 @@ std::vector<PreparationProblem> ProposalDuty::problems() const {
 }
 
 // A node that pays the wrong fee recipient has restarted or never received ours. Sends it the fee recipient, gives it a moment
-// to start a new payload, and requests a block again.
+// to start a new payload, and requests a block again. From Gloas on, this helps only with Teku and Lodestar. Other nodes need
+// preferences, which ProposerPreparation repeats just before the slot because they are not accepted within it.
 Task<Result<ProducedBlock>> ProposalDuty::remind_and_ask(std::size_t node, BlockRequest request,
                                                          beacon::ProposerPreparation payee, SteadyTime deadline) {
     std::vector<beacon::ProposerPreparation> payees{payee};
@@ -251,10 +252,10 @@ Task<void> ProposalDuty::choose(Work& work) {
     check_fees(work, *work.best);
 }
 
-// Only its publication makes the block a problem of misdirected fees. A middleware sets the fee recipient itself.
+// Only its publication makes the block a problem of misdirected fees. Before Gloas, a middleware sets the fee recipient.
 void ProposalDuty::check_fees(Work& work, const BlockChoice::Best& best) {
     const std::optional<Address> paid = fee_recipient_of(best.block);
-    if (!paid || settings_.behind_middleware) return;
+    if (!paid || (settings_.behind_middleware && best.block.fork < ethereum::ForkName::kGloas)) return;
     const std::string node = "beacon node " + parts_.nodes.node(best.node).url();
     const std::string slot = to_string(work.duty.slot);
     PreparationProblem problem;

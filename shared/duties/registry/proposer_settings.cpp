@@ -56,7 +56,19 @@ std::string ProposerSettings::unknown_keys(const std::vector<PublicKey>& loaded)
 std::uint64_t ProposerSettings::gas_limit(const PublicKey& key, std::optional<std::uint64_t> of_chain) const {
     const auto by_all = agreed.find(key);
     if (by_all != agreed.end()) return by_all->second.message.gas_limit;
-    return chosen(*this, key, &ProposerChoice::gas_limit).value_or(of_chain.value_or(kGasLimitIfNotTold));
+    const std::uint64_t scheduled = of_chain.value_or(kGasLimitIfNotTold);
+    if (otherwise.gas_limit_source == GasLimitSource::kSchedule) return scheduled;
+    return chosen(*this, key, &ProposerChoice::gas_limit).value_or(scheduled);
+}
+
+std::uint64_t ProposerSettings::target_gas_limit(const PublicKey& key, std::uint64_t of_chain) const {
+    const auto own = by_key.find(key);
+    const bool has_own = own != by_key.end() && own->second.gas_limit;
+    const bool from_file = has_own ? gas_limits_from_files.contains(key) : default_gas_limit_from_file;
+    // All nodes of a distributed validator must sign the same value.
+    const bool is_distributed = behind_middleware || agreed.contains(key);
+    const bool is_unused = from_file && !is_distributed && !uses_builder(key) && !otherwise.gas_limit_source;
+    return is_unused ? of_chain : gas_limit(key, of_chain);
 }
 
 std::optional<Root> ProposerSettings::graffiti(const PublicKey& key) const {
@@ -69,6 +81,15 @@ bool ProposerSettings::is_strict_about_fee_recipient(const PublicKey& key) const
 
 bool ProposerSettings::uses_builder(const PublicKey& key) const {
     return chosen(*this, key, &ProposerChoice::builder).value_or(use_builder);
+}
+
+bool ProposerSettings::relies_on_mev_boost(const PublicKey& key) const {
+    const auto chooses = [](const ProposerChoice& choice) {
+        return choice.builder_config && (choice.builder_config->builders || choice.builder_config->enabled == false);
+    };
+    if (!uses_builder(key) || builders_chosen || chooses(otherwise)) return false;
+    const auto own = by_key.find(key);
+    return own == by_key.end() || !chooses(own->second);
 }
 
 bool ProposerSettings::anybody_uses_builders() const {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -22,6 +23,7 @@ inline constexpr std::uint64_t kGasLimitIfNotTold = 60'000'000;
 using ProposerChoice = signing::KeySettings;
 using signing::builder_at;
 using signing::ExternalBuilder;
+using signing::GasLimitSource;
 using signing::parse_fee_recipient;
 using signing::parse_graffiti;
 
@@ -42,7 +44,8 @@ public:
     SettingsByKey by_key{};    // wins, field by field
     std::uint64_t version{0};  // another number after each change
     bool use_builder{false};   // register, and take builders' blocks
-    // The beacon nodes are a middleware that sets a block's RANDAO reveal, fee recipient and builder: none of them is checked.
+    // The beacon nodes are a middleware that sets a block's RANDAO reveal and builder, and before Gloas its fee recipient.
+    // These are not checked.
     bool behind_middleware{false};
     // What the nodes of a cluster with shares of the keys have agreed on, signed by the whole keys. Goes before all else: a
     // block that pays whom one operator likes the others don't sign.
@@ -52,6 +55,10 @@ public:
     // From Gloas on.
     std::vector<ExternalBuilder> builders{};  // asked for bids, beside those that nodes hear of in the network
     std::uint64_t builder_min_bid{0};         // Gwei
+    bool builders_chosen{false};              // `builders` is the operator's choice, even if it is empty
+    // The gas limits in `by_key` and `otherwise` that come from a settings file or a key folder.
+    std::set<PublicKey> gas_limits_from_files{};
+    bool default_gas_limit_from_file{false};
     // Fee recipients and registrations are sent only while on duty: the instance on duty may share the beacon nodes, and have
     // other addresses.
     bool prepare_on_duty_only{false};
@@ -62,9 +69,14 @@ public:
     [[nodiscard]] std::optional<Address> fee_recipient(const PublicKey& key) const;
     // The operator's; else the chain's (ethereum::default_gas_limit()); kGasLimitIfNotTold while the chain is unknown.
     [[nodiscard]] std::uint64_t gas_limit(const PublicKey& key, std::optional<std::uint64_t> of_chain) const;
+    // For proposer preferences. Before Gloas, a gas limit reaches only builders, and other clients write one into their files
+    // even with builders off. Such a value does not take effect until the operator confirms it.
+    [[nodiscard]] std::uint64_t target_gas_limit(const PublicKey& key, std::uint64_t of_chain) const;
     [[nodiscard]] std::optional<Root> graffiti(const PublicKey& key) const;  // nothing: the node's own
     [[nodiscard]] bool is_strict_about_fee_recipient(const PublicKey& key) const;
     [[nodiscard]] bool uses_builder(const PublicKey& key) const;
+    // It uses MEV-Boost, and the operator has not chosen its builders from Gloas on. An empty list is a choice too.
+    [[nodiscard]] bool relies_on_mev_boost(const PublicKey& key) const;
     [[nodiscard]] bool anybody_uses_builders() const;
     [[nodiscard]] std::uint64_t boost_factor(const PublicKey& key) const;
     [[nodiscard]] BidTerms bid_terms(const PublicKey& key) const;

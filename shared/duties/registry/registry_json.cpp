@@ -27,6 +27,7 @@ void write_entry(JsonWriter& json, const RegistryEntry& entry) {
     json.member("status", to_string(entry.status));
     if (settings.fee_recipient) json.member("fee_recipient", *settings.fee_recipient);
     if (settings.gas_limit) json.decimal("gas_limit", *settings.gas_limit);
+    if (settings.gas_limit_source) json.member("gas_limit_source", to_string(*settings.gas_limit_source));
     if (settings.graffiti) json.member("graffiti", graffiti_text(settings));
     if (settings.builder) json.member("builder", *settings.builder);
     if (settings.builder_boost_factor) json.decimal("builder_boost_factor", *settings.builder_boost_factor);
@@ -37,6 +38,7 @@ void write_entry(JsonWriter& json, const RegistryEntry& entry) {
         };
         write("fee_recipient", entry.origins.fee_recipient);
         write("gas_limit", entry.origins.gas_limit);
+        write("gas_limit_source", entry.origins.gas_limit_source);
         write("graffiti", entry.origins.graffiti);
         write("builder", entry.origins.builder);
         write("builder_boost_factor", entry.origins.builder_boost_factor);

@@ -21,6 +21,7 @@ void for_each_setting(const Visit& visit) {
     visit(&ProposerChoice::builder_boost_factor, &SettingOrigins::builder_boost_factor);
     visit(&ProposerChoice::builder_config, &SettingOrigins::builder_config);
     visit(&ProposerChoice::strict_fee_recipient, &SettingOrigins::strict_fee_recipient);
+    visit(&ProposerChoice::gas_limit_source, &SettingOrigins::gas_limit_source);
 }
 
 // Fills in the settings that `entry` still lacks.
@@ -30,6 +31,11 @@ void apply_source(const ProposerChoice& source, SettingOrigin origin, RegistryEn
         entry.settings.*value = source.*value;
         entry.origins.*its_origin = origin;
     });
+}
+
+bool is_from_file(SettingOrigin origin) {
+    using enum SettingOrigin;
+    return origin == kProposerSettings || origin == kKeyFolder || origin == kProposerDefaults;
 }
 
 ProposerChoice choice_of(const SettingsByKey& all, const PublicKey& key) {
@@ -65,6 +71,7 @@ SettingOrigin SettingOrigins::of(keymanager::Setting setting) const {
         case Setting::kGraffiti: return graffiti;
         case Setting::kBuilder: return builder;
         case Setting::kBoostFactor: return builder_boost_factor;
+        case Setting::kGasLimitSource: return gas_limit_source;
         case Setting::kBuilderConfig: break;
     }
     return builder_config;
@@ -351,6 +358,20 @@ void ValidatorRegistry::apply_defaults(RegistryEntry& entry) const {
     apply_source(options_.defaults, SettingOrigin::kOptions, entry);
 }
 
+// The list from `holdfast set` replaces only --builder-urls. It is added to the [[builders]] of --proposer-settings, and the
+// terms of a default_config apply to it.
+void ValidatorRegistry::apply_stored_builders() {
+    const std::optional<signing::BuilderSettings> stored = stored_defaults().builder_config;
+    std::optional<signing::BuilderSettings>& general = proposers_.otherwise.builder_config;
+    if (!stored || !stored->builders || !general || (general->builders && general->builders != stored->builders)) return;
+    std::vector<ExternalBuilder> all = proposer_file_.builders;
+    for (const ExternalBuilder& builder : *stored->builders) {
+        const bool is_listed = std::ranges::count(proposer_file_.builders, builder.url, &ExternalBuilder::url) > 0;
+        if (!is_listed && all.size() < signing::kBuildersMax) all.push_back(builder);
+    }
+    general->builders = std::move(all);
+}
+
 void ValidatorRegistry::update_proposers() {
     RegistryEntry general;
     apply_defaults(general);
@@ -360,12 +381,18 @@ void ValidatorRegistry::update_proposers() {
     proposers_.behind_middleware = options_.behind_middleware;
     proposers_.builder_min_bid = options_.builder_min_bid;
     proposers_.builders = proposer_file_.builders;
-    proposers_.builders.insert(proposers_.builders.end(), options_.builders.begin(), options_.builders.end());
+    if (options_.builders)
+        proposers_.builders.insert(proposers_.builders.end(), options_.builders->begin(), options_.builders->end());
+    proposers_.builders_chosen = options_.builders || !proposers_.builders.empty();
+    apply_stored_builders();
+    proposers_.default_gas_limit_from_file = is_from_file(general.origins.gas_limit);
+    proposers_.gas_limits_from_files.clear();
     proposers_.by_key.clear();
     const auto add = [this](const PublicKey& key) {
         RegistryEntry own;
         apply_own_of_both_keys(key, own);
         proposers_.by_key.insert_or_assign(validator_key(key), own.settings);
+        if (is_from_file(own.origins.gas_limit)) proposers_.gas_limits_from_files.insert(validator_key(key));
     };
     for (const auto& [key, choice] : proposer_file_.by_key) add(key);
     for (const auto& [key, choice] : folder_settings_) add(key);

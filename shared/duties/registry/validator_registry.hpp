@@ -57,6 +57,7 @@ struct SettingOrigins {
     SettingOrigin builder_boost_factor{SettingOrigin::kNone};
     SettingOrigin builder_config{SettingOrigin::kNone};
     SettingOrigin strict_fee_recipient{SettingOrigin::kNone};
+    SettingOrigin gas_limit_source{SettingOrigin::kNone};
 
     [[nodiscard]] SettingOrigin of(keymanager::Setting setting) const;
 };
@@ -76,8 +77,8 @@ struct RegistryEntry {
 struct ProposerOptions {
     ProposerChoice defaults{};
     std::string fee_recipient_file{};
-    std::vector<ExternalBuilder> builders{};
-    std::uint64_t builder_min_bid{0};  // Gwei
+    std::optional<std::vector<ExternalBuilder>> builders{};  // unset without --builder-urls
+    std::uint64_t builder_min_bid{0};                        // Gwei
     bool behind_middleware{false};
 };
 
@@ -196,6 +197,7 @@ private:
     void apply_own_of_both_keys(const PublicKey& key, RegistryEntry& entry) const;
     void apply_files(const PublicKey& key, RegistryEntry& entry) const;
     void apply_defaults(RegistryEntry& entry) const;
+    void apply_stored_builders();
     void update_proposers();
 };
 

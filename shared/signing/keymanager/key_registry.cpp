@@ -46,6 +46,7 @@ void copy_setting(Setting setting, const signing::KeySettings& from, signing::Ke
     if (setting == Setting::kBuilderConfig) to.builder_config = from.builder_config;
     if (setting == Setting::kBuilder) to.builder = from.builder;
     if (setting == Setting::kBoostFactor) to.builder_boost_factor = from.builder_boost_factor;
+    if (setting == Setting::kGasLimitSource) to.gas_limit_source = from.gas_limit_source;
 }
 
 // Roughly what the builder configuration adds to a row's JSON.
@@ -125,8 +126,8 @@ Result<StoredParts> split_stored(std::string_view text) {
 }  // namespace
 
 std::string_view to_string(Setting setting) {
-    constexpr std::array<std::string_view, kSettings.size()> kNames{"fee_recipient",  "gas_limit", "graffiti",
-                                                                    "builder_config", "builder",   "builder_boost_factor"};
+    constexpr std::array<std::string_view, kSettings.size()> kNames{
+        "fee_recipient", "gas_limit", "graffiti", "builder_config", "builder", "builder_boost_factor", "gas_limit_source"};
     return kNames.at(static_cast<std::size_t>(setting));
 }
 
@@ -347,6 +348,7 @@ KeyRegistry::ChangeSet KeyRegistry::since(std::uint64_t after, const std::string
 void write_settings(JsonWriter& text, const signing::KeySettings& settings) {
     if (settings.fee_recipient) text.member("fee_recipient", *settings.fee_recipient);
     if (settings.gas_limit) text.decimal("gas_limit", *settings.gas_limit);
+    if (settings.gas_limit_source) text.member("gas_limit_source", to_string(*settings.gas_limit_source));
     if (settings.graffiti) text.member("graffiti", *settings.graffiti);
     // As one string, so that the limit on JSON values holds for any number of builders.
     if (settings.builder_config) text.member("builder_config", signing::render_builder_settings(*settings.builder_config));
@@ -363,6 +365,9 @@ Result<signing::KeySettings> read_settings(const Json::Value& object) {
     }
     if (object.isMember("gas_limit")) {
         HOLDFAST_TRY(settings.gas_limit, required_number(object, "gas_limit"));
+    }
+    if (object.isMember("gas_limit_source")) {
+        HOLDFAST_TRY(settings.gas_limit_source, signing::parse_gas_limit_source(text_in(object, "gas_limit_source")));
     }
     if (object.isMember("graffiti")) {
         HOLDFAST_TRY(settings.graffiti, parse_hex<Root>(text_in(object, "graffiti")));

@@ -48,9 +48,18 @@ struct KeyRow {
     friend bool operator==(const KeyRow&, const KeyRow&) = default;
 };
 
-enum class Setting : std::uint8_t { kFeeRecipient, kGasLimit, kGraffiti, kBuilderConfig, kBuilder, kBoostFactor };
+enum class Setting : std::uint8_t {
+    kFeeRecipient,
+    kGasLimit,
+    kGraffiti,
+    kBuilderConfig,
+    kBuilder,
+    kBoostFactor,
+    kGasLimitSource
+};
 inline constexpr std::array kSettings{Setting::kFeeRecipient,  Setting::kGasLimit, Setting::kGraffiti,
-                                      Setting::kBuilderConfig, Setting::kBuilder,  Setting::kBoostFactor};
+                                      Setting::kBuilderConfig, Setting::kBuilder,  Setting::kBoostFactor,
+                                      Setting::kGasLimitSource};
 // As in JSON: "fee_recipient".
 [[nodiscard]] std::string_view to_string(Setting setting);
 // `settings` with only this one.

@@ -139,7 +139,7 @@ TEST(StatusVerdict, AdviceAboutTheSetupIsNoAction) {
     StatusDocument status = some_status();
     status.facts.lacks_notifications = true;
     EXPECT_EQ(verdict_for(status).action, "");
-    status.facts.keys_without_fee_recipient = 1;
+    status.facts.proposers.keys_without_fee_recipient = 1;
     EXPECT_THAT(verdict_for(status).action, HasSubstr("1 key has no fee recipient"));
 }
 

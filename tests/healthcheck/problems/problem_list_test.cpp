@@ -395,6 +395,42 @@ TEST(Problems, ExpiringCertificates) {
     EXPECT_THAT(only(status).detail, HasSubstr("no such file"));
 }
 
+// A status in which this problem has that deadline.
+StatusDocument status_with_deadline(ProblemCode code, WallTime deadline) {
+    StatusDocument status = some_status();
+    if (code == ProblemCode::kCertificateExpires) status.certificate.expires = deadline;
+    if (code == ProblemCode::kCaExpires) status.certificate.ca_expires = deadline;
+    if (code == ProblemCode::kMevBoostEnds) status.facts.proposers = {.gloas_begins = deadline, .keys_on_mev_boost = 1};
+    if (code == ProblemCode::kUpgradeDue) {
+        fail_checks(status, {Check::kForks});
+        status.health.checks.back().problem = code;
+        status.facts.upgrade_deadline = deadline;
+    }
+    return status;
+}
+
+TEST(Problems, EveryDeadlineIsNamed_AndCriticalForTheLastDay) {
+    using enum ProblemCode;
+    const WallTime tomorrow = some_status().now + std::chrono::days{1};
+    for (const ProblemCode code : {kCertificateExpires, kCaExpires, kMevBoostEnds, kUpgradeDue}) {
+        const Problem early = only(status_with_deadline(code, tomorrow + seconds{1}));
+        EXPECT_EQ(early.code, code);
+        EXPECT_THAT(title_of(early), HasSubstr(" at 2026-11-22 10:30:01 UTC"));
+        EXPECT_EQ(early.severity, Severity::kWarning) << title_of(early);
+        const Problem late = only(status_with_deadline(code, tomorrow));
+        EXPECT_EQ(late.severity, Severity::kCritical) << title_of(late);
+        EXPECT_NE(late.revision, early.revision) << "it is notified again";
+    }
+}
+
+TEST(Problems, OfTwoMachinesDeadlines_TheOneInItsLastDayIsNamed) {
+    InstalledPair pair;
+    pair.primary.certificate.expires = pair.primary.now + std::chrono::days{20};
+    pair.secondary.certificate.expires = pair.primary.now + std::chrono::hours{1};
+    EXPECT_THAT(title_of(pair.cause()), HasSubstr("at 11:30:00 UTC"));
+    EXPECT_EQ(pair.cause().severity, Severity::kCritical);
+}
+
 TEST(Problems, MissedDutiesOfAllKindsAreOneProblem) {
     StatusDocument status = some_status();
     const MissedInSlot missed{duties::DutyKind::kAttestation, duties::MissedReason::kNoQuorum, 2, "p1 is silent"};

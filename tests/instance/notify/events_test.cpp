@@ -284,7 +284,7 @@ TEST_F(NotableEventsTest, CertificateExpiryIsReportedAMonthAWeekAndADayAhead) {
         status.now += days{1};
         all += sent(30);
     }
-    EXPECT_EQ(all, "primary warning certificateprimary critical certificateprimary critical certificate");
+    EXPECT_EQ(all, "primary warning certificateprimary warning certificateprimary critical certificate");
     EXPECT_THAT(text, HasSubstr("On the secondary's machine, the instance's certificate expires in less than a day"));
     status.certificate.expires = status.now + days{800};
     EXPECT_EQ(sent(), "primary info certificate");

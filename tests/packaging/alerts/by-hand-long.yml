@@ -27,6 +27,29 @@ tests:
               description: "Run `holdfast setup renew` on that machine. The certificates are reloaded without a restart."
               runbook: "operate/alerts.md#holdfastcertificateending"
 
+  - name: a protector's certificate in its last day
+    interval: 1m
+    input_series:
+      - series: 'holdfast_protector_certificate_expiry_seconds{job="holdfast-protector", instance="p1"}'
+        values: '100800x300'
+    alert_rule_test:
+      - eval_time: 2h
+        alertname: HoldfastCertificateEnding
+        exp_alerts:
+          - exp_labels: {severity: warning, code: certificate_expires, job: holdfast-protector, instance: p1}
+            exp_annotations:
+              summary: "A certificate of p1 expires in 1d 2h 0m 0s."
+              description: "Run `holdfast setup renew` on that machine. The certificates are reloaded without a restart."
+              runbook: "operate/alerts.md#holdfastcertificateending"
+      - eval_time: 4h
+        alertname: HoldfastCertificateEnding
+        exp_alerts:
+          - exp_labels: {severity: critical, code: certificate_expires, job: holdfast-protector, instance: p1}
+            exp_annotations:
+              summary: "A certificate of p1 expires in 1d 0h 0m 0s."
+              description: "Run `holdfast setup renew` on that machine. The certificates are reloaded without a restart."
+              runbook: "operate/alerts.md#holdfastcertificateending"
+
   - name: wrong head votes, attestations not included, suspended validators
     interval: 1m
     input_series:

@@ -124,7 +124,8 @@ Arguments instance_command(const Installation& installation, std::size_t instanc
     if (fee_source_of(scenario) == FeeSource::kUrl) {
         set("proposer-settings", url_of(operator_machine(world), kSettingsPort) + "/" + instance_name(instance));
     }
-    if (scenario.builder != 0) out << "builder = true\n";
+    if (scenario.builder != 0) out << "builder = true\nbuilder-urls = [\"none\"]\n";
+    set("gas-limit-source", "configured");
     if (scenario.earnings != 0) out << "earnings-days = 1\n";
     if (installation.plan.folder.none() || scenario.remote_signer != 0) out << "ready-without-keys = true\n";
 

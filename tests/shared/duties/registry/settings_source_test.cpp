@@ -214,5 +214,18 @@ TEST_F(SettingsSourceTest, ChangedFeeRecipientsAreCountedByAddress) {
               "new fee recipients: the beacon nodes' default for 1 key, " + to_hex(kOwn) + " for 2 keys");
 }
 
+TEST_F(SettingsSourceTest, PrysmsSpellingsInAListOfBuilders) {
+    const std::string key = std::string(64, '/');  // 48 bytes of 0xff in base64
+    const std::string entry = "{url: 'https://b.example', auth_data: 'EjQ=', pubkeys: ['" + key + "']}";
+    const ProposerFile file =
+        parsed("default_config: {builder: {builders: [" + entry + ", " + entry + ", {url: 'https://c.example'}]}}");
+    PublicKey builder_key;
+    builder_key.bytes.fill(0xff);
+    const std::vector<ExternalBuilder> expected{{"https://b.example", {0x12, 0x34}, {builder_key}},
+                                                builder_at("https://c.example").value()};
+    EXPECT_EQ(file.defaults.builder_config, (signing::BuilderSettings{.builders = expected}));
+    EXPECT_THAT(file.warnings, ::testing::ElementsAre(::testing::HasSubstr("a repeated entry")));
+}
+
 }  // namespace
 }  // namespace holdfast::duties

@@ -171,5 +171,26 @@ TEST(ValidatorRegistry, ADisabledKeyStaysDisabled) {
     EXPECT_EQ(registry.key_enabled_again(), std::nullopt);
 }
 
+TEST(TargetGasLimit, OneFromAFileAppliesOnlyWithBuildersOrOnceConfirmed) {
+    constexpr std::uint64_t kOfChain = 200;
+    const auto targets = [](const ProposerOptions& options) {
+        ValidatorRegistry registry;
+        registry.set_options(options);
+        registry.add_folder(folder_of({keystore(1, {.gas_limit = 1}), keystore(2, {.gas_limit = 2, .builder = true})}));
+        registry.set_proposer_file({.by_key = {{key(3), {.gas_limit = 3}}}});
+        std::vector<std::uint64_t> all;
+        for (const PublicKey& one : {key(1), key(2), key(3), key(4)})
+            all.push_back(registry.proposers().target_gas_limit(one, kOfChain));
+        return all;
+    };
+    using ::testing::ElementsAre;
+    EXPECT_THAT(targets({.defaults = {.gas_limit = 4}}), ElementsAre(kOfChain, 2, kOfChain, 4));
+    EXPECT_THAT(targets({.defaults = {.gas_limit = 4, .gas_limit_source = GasLimitSource::kConfigured}}),
+                ElementsAre(1, 2, 3, 4));
+    EXPECT_THAT(targets({.defaults = {.gas_limit = 4, .gas_limit_source = GasLimitSource::kSchedule}}),
+                ::testing::Each(kOfChain));
+    EXPECT_THAT(targets({.behind_middleware = true}), ElementsAre(1, 2, 3, kOfChain));
+}
+
 }  // namespace
 }  // namespace holdfast::duties
