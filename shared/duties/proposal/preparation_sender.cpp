@@ -10,8 +10,22 @@ namespace holdfast::duties {
 
 namespace {
 
-// A node that keeps refusing a kind of message is retried after 1, 2, 4 and then every 8 slots.
 constexpr std::size_t kBackoffDoublingsMax = 3;
+constexpr std::int64_t kPreferenceAttemptsPerSlot = 6;
+
+// Until one message is repeated. Proposer preferences may expire within the slot, but a rejection is unlikely to end that soon.
+Duration retry_interval(PreparationKind kind, const Error& error, Duration slot) {
+    const bool is_urgent = kind == PreparationKind::kPreferences && error.code != ErrorCode::kRefused;
+    return is_urgent ? slot / kPreferenceAttemptsPerSlot : slot;
+}
+
+// Until a node that keeps refusing a kind of message gets any of them again: 1, 2, 4 and then 8 slots. That could outlast a
+// message for a single proposal.
+Duration backoff_of(PreparationKind kind, std::size_t failures, Duration slot) {
+    if (failures < 2 || kind == PreparationKind::kPreferences) return {};
+    if (kind == PreparationKind::kBuilderPreferences) return slot / 2;
+    return slot * (std::int64_t{1} << std::min(failures - 2, kBackoffDoublingsMax));
+}
 
 // Proposer preferences take effect only if at least one node publishes them.
 bool must_be_accepted(PreparationKind kind) { return kind == PreparationKind::kPreferences; }
@@ -48,8 +62,12 @@ PreparationSender::PreparationSender(const DutyParts& parts, Duration call_timeo
     : parts_{parts}, call_timeout_{call_timeout}, recipients_(parts.nodes.size()), tasks_{parts.executor} {}
 
 void PreparationSender::start() {
-    for (std::size_t node = 0; node < recipients_.size(); ++node)
-        tasks_.spawn("preparation messages for a beacon node", serve(node));
+    for (std::size_t node = 0; node < recipients_.size(); ++node) start_serving(node);
+}
+
+void PreparationSender::start_serving(std::size_t node) {
+    tasks_.spawn("preparation messages for a beacon node", serve(node, Queue::kOthers));
+    tasks_.spawn("proposer preferences for a beacon node", serve(node, Queue::kPreferences));
 }
 
 Task<void> PreparationSender::stop() {
@@ -80,7 +98,7 @@ void PreparationSender::drop_expired() {
 void PreparationSender::on_return(std::size_t node) {
     while (recipients_.size() <= node) {
         recipients_.push_back(Recipient{});
-        tasks_.spawn("preparation messages for a beacon node", serve(recipients_.size() - 1));
+        start_serving(recipients_.size() - 1);
     }
     Recipient& recipient = recipients_[node];
     ++recipient.connection;
@@ -94,10 +112,10 @@ void PreparationSender::on_return(std::size_t node) {
 }
 
 // Sends one message at a time, so that a slow node can still serve other requests.
-Task<void> PreparationSender::serve(std::size_t node) {
+Task<void> PreparationSender::serve(std::size_t node, Queue queue) {
     Recipient& recipient = recipients_[node];
     for (;;) {
-        const NextSend next_send = next_for(node);
+        const NextSend next_send = next_for(node, queue);
         if (!next_send.id) {
             co_await recipient.changed->wait_until(parts_.clock, next_send.wake_at);
             continue;
@@ -111,24 +129,37 @@ Task<void> PreparationSender::serve(std::size_t node) {
     }
 }
 
+// Whether the node still has to accept this message, and this instance may send it now.
+bool PreparationSender::is_pending(std::size_t node, const beacon::NodeState& state, Id id) const {
+    const PreparationMessage& message = messages_.at(id).message;
+    const auto attempts = recipients_[node].attempts.find(id);
+    if (attempts != recipients_[node].attempts.end() && attempts->second.accepted) return false;
+    return message.until > parts_.clock.steady() && is_addressed_to(message, state) &&
+           (!message.on_duty || parts_.may_perform(parts_.slots.slot_at(parts_.clock.now())));
+}
+
+// Without such a message there is no further request whose success would end a problem.
+bool PreparationSender::has_pending(std::size_t node, PreparationKind kind) const {
+    const beacon::NodeState state = parts_.nodes.states()[node];
+    return std::ranges::any_of(
+        messages_, [&](const auto& posted) { return posted.first.kind == kind && is_pending(node, state, posted.first); });
+}
+
 // Prefers the message with the fewest attempts, so that a refused one does not block the rest.
-PreparationSender::NextSend PreparationSender::next_for(std::size_t node) const {
+PreparationSender::NextSend PreparationSender::next_for(std::size_t node, Queue queue) const {
     const Recipient& recipient = recipients_[node];
     const SteadyTime now = parts_.clock.steady();
-    const bool on_duty = parts_.may_perform(parts_.slots.slot_at(parts_.clock.now()));
     NextSend next_send{std::nullopt, next_aligned_tick(now, parts_.nodes.spec().slot_duration() / 3)};
     const beacon::NodeState state = parts_.nodes.states()[node];
     if (state.fitness == beacon::Fitness::kForeign || state.fitness == beacon::Fitness::kUnreachable) return next_send;
     std::size_t fewest = 0;
     for (const auto& [id, posted] : messages_) {
-        const PreparationMessage& message = posted.message;
         if (next_send.id && next_send.id->kind != id.kind) break;
-        if (message.until <= now || (message.on_duty && !on_duty) || !is_addressed_to(message, state)) continue;
+        if ((id.kind == PreparationKind::kPreferences) != (queue == Queue::kPreferences) || !is_pending(node, state, id))
+            continue;
         const auto delivery = recipient.deliveries.find(id.kind);
         const auto before = recipient.attempts.find(id);
         const Attempts attempts = before == recipient.attempts.end() ? Attempts{} : before->second;
-        const bool closed = delivery != recipient.deliveries.end() && delivery->second.unsupported;
-        if (closed || attempts.accepted || (message.attempts_max > 0 && attempts.count >= message.attempts_max)) continue;
         const SteadyTime due =
             delivery == recipient.deliveries.end() ? attempts.next : std::max(attempts.next, delivery->second.next);
         if (due > now) {
@@ -145,12 +176,13 @@ void PreparationSender::note(std::size_t node, Id id, const PreparationMessage& 
     Attempts& attempts = recipients_[node].attempts[id];
     ++attempts.count;
     attempts.accepted = result.has_value();
-    attempts.next = parts_.clock.steady() + parts_.nodes.spec().slot_duration();
     if (!result) {
+        attempts.next = parts_.clock.steady() + retry_interval(id.kind, result.error(), parts_.nodes.spec().slot_duration());
         note_failure(node, message, result.error());
         return;
     }
     DeliveryState& delivery = recipients_[node].deliveries[id.kind];
+    delivery.unsupported = false;
     delivery.failures = 0;
     delivery.next = {};
     const auto is_rejected = [&id](const auto& other) { return other.first.kind == id.kind && !other.second.accepted; };
@@ -163,20 +195,18 @@ void PreparationSender::note(std::size_t node, Id id, const PreparationMessage& 
 
 void PreparationSender::note_failure(std::size_t node, const PreparationMessage& message, const Error& error) {
     DeliveryState& delivery = recipients_[node].deliveries[message.kind];
-    if (message.optional && error.code == ErrorCode::kNotFound) {
-        delivery.unsupported = true;
-        log_info("Stopped sending {} to a beacon node that lacks the endpoint: {}", to_string(message.kind), error.message);
+    const SteadyTime now = parts_.clock.steady();
+    const bool was_unsupported = std::exchange(delivery.unsupported, message.optional && error.code == ErrorCode::kNotFound);
+    if (message.may_be_duplicate && error.code == ErrorCode::kRefused) return;
+    delivery.next = now + backoff_of(message.kind, ++delivery.failures, parts_.nodes.spec().slot_duration());
+    // It is still repeated: a proxy gives the same response while its node restarts.
+    if (delivery.unsupported) {
+        if (was_unsupported) return;
+        log_info("A beacon node lacks the endpoint for {}: {}", to_string(message.kind), error.message);
         if (unsupported_by_all(message.kind)) log_warn("No beacon node supports {}", to_string(message.kind));
         return;
     }
-    if (message.may_be_duplicate) return;
     ++failures_;
-    ++delivery.failures;
-    const SteadyTime now = parts_.clock.steady();
-    if (delivery.failures > 1) {
-        const std::size_t doublings = std::min(delivery.failures - 2, kBackoffDoublingsMax);
-        delivery.next = now + parts_.nodes.spec().slot_duration() * (std::int64_t{1} << doublings);
-    }
     if (!parts_.nodes.fit(node) || !delivery.complaint.on_failure(error.message, now)) return;
     log_warn("A beacon node did not accept the {}: {}", to_string(message.kind), error.message);
 }
@@ -184,12 +214,14 @@ void PreparationSender::note_failure(std::size_t node, const PreparationMessage&
 // True if this kind must be accepted by some node, but no usable node has the endpoint.
 bool PreparationSender::unsupported_by_all(PreparationKind kind) const {
     if (!must_be_accepted(kind)) return false;
+    bool is_needed = false;
     for (std::size_t node = 0; node < recipients_.size(); ++node) {
+        if (!parts_.nodes.fit(node)) continue;
         const auto delivery = recipients_[node].deliveries.find(kind);
-        const bool unknown = delivery != recipients_[node].deliveries.end() && delivery->second.unsupported;
-        if (parts_.nodes.fit(node) && !unknown) return false;
+        if (delivery == recipients_[node].deliveries.end() || !delivery->second.unsupported) return false;
+        is_needed = is_needed || has_pending(node, kind);
     }
-    return parts_.nodes.fit_count() > 0;
+    return is_needed;
 }
 
 std::vector<PreparationProblem> PreparationSender::problems() const {
@@ -199,18 +231,12 @@ std::vector<PreparationProblem> PreparationSender::problems() const {
             {fault_of_rejected(PreparationKind::kPreferences),
              std::string{to_string(PreparationKind::kPreferences)} + " not accepted: no beacon node supports the endpoint"});
     }
-    const std::vector<beacon::NodeState> states = parts_.nodes.states();
     for (std::size_t node = 0; node < recipients_.size(); ++node) {
         if (!parts_.nodes.fit(node)) continue;
         for (const auto& [kind, delivery] : recipients_[node].deliveries) {
-            // Without a message of this kind there is no further request whose success would clear the problem.
-            const auto is_pending = [&state = states[node], wanted = kind, now = parts_.clock.steady()](const auto& posted) {
-                return posted.first.kind == wanted && posted.second.message.until > now &&
-                       is_addressed_to(posted.second.message, state);
-            };
-            if (std::ranges::none_of(messages_, is_pending)) continue;
             const std::string& why = delivery.complaint.why();
-            if (!why.empty()) all.push_back({fault_of_rejected(kind), std::string{to_string(kind)} + " not accepted: " + why});
+            if (why.empty() || delivery.unsupported || !has_pending(node, kind)) continue;
+            all.push_back({fault_of_rejected(kind), std::string{to_string(kind)} + " not accepted: " + why});
         }
     }
     return all;

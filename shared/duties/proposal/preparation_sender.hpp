@@ -1,6 +1,7 @@
 // Sends preparation messages (fee recipients, subscriptions, builder registrations, preferences) to the beacon nodes and tracks
 // which node has accepted which. Nodes keep them in memory only, so a node that reconnects receives all of them again. Retries
-// are per node: one that hangs or refuses does not delay the others.
+// are per node: one that hangs or refuses does not delay the others. Each message is repeated until that node has accepted it,
+// or it has expired.
 #pragma once
 
 #include <compare>
@@ -31,9 +32,8 @@ struct PreparationMessage {
     std::function<Task<Result<void>>(beacon::BeaconNode& node, SteadyTime deadline)> send;
     SteadyTime until;                                   // expiry
     bool on_duty{false};                                // sent only while on duty
-    bool optional{false};                               // if a node lacks the endpoint (kNotFound), stop sending it this kind
-    bool may_be_duplicate{false};                       // a rejection is not reported
-    std::size_t attempts_max{0};                        // per node; 0: retry until accepted
+    bool optional{false};                               // a node may lack the endpoint (kNotFound)
+    bool may_be_duplicate{false};                       // a rejection (kRefused) is not reported
     std::function<void()> on_accepted{};                // called when the first node accepts it
     bool (*is_for)(std::string_view version){nullptr};  // selects nodes by their version; null: all
 };
@@ -73,7 +73,7 @@ private:
     };
     // The delivery state of one kind of message at one node.
     struct DeliveryState {
-        bool unsupported{false};
+        bool unsupported{false};  // the last response said that the node lacks the endpoint
         std::size_t failures{0};  // consecutive
         SteadyTime next{};
         LogThrottle complaint{};
@@ -84,6 +84,8 @@ private:
         std::map<PreparationKind, DeliveryState> deliveries{};
         std::unique_ptr<Notifier> changed{std::make_unique<Notifier>()};
     };
+    // Each has one request at a time at a node. Proposer preferences never wait for another kind, because they expire soon.
+    enum class Queue : std::uint8_t { kPreferences, kOthers };
     struct NextSend {
         std::optional<Id> id;
         SteadyTime wake_at;
@@ -97,9 +99,12 @@ private:
     std::uint64_t failures_{0};
     TaskGroup tasks_;
 
-    Task<void> serve(std::size_t node);
+    void start_serving(std::size_t node);
+    Task<void> serve(std::size_t node, Queue queue);
     void drop_expired();
-    [[nodiscard]] NextSend next_for(std::size_t node) const;
+    [[nodiscard]] NextSend next_for(std::size_t node, Queue queue) const;
+    [[nodiscard]] bool is_pending(std::size_t node, const beacon::NodeState& state, Id id) const;
+    [[nodiscard]] bool has_pending(std::size_t node, PreparationKind kind) const;
     void note(std::size_t node, Id id, const PreparationMessage& message, const Result<void>& result);
     void note_failure(std::size_t node, const PreparationMessage& message, const Error& error);
     [[nodiscard]] bool unsupported_by_all(PreparationKind kind) const;

@@ -19,8 +19,6 @@ using ethereum::ProposerPreferences;
 
 namespace {
 
-// A node may refuse what it has seen already, from the instance before us: then it is of no use to go on.
-constexpr std::size_t kPreferenceAttempts = 3;
 // How soon an instance that has withheld its fee recipients sends them after it has gone on duty.
 constexpr Duration kWithheldCheckInterval = std::chrono::milliseconds{100};
 
@@ -33,6 +31,8 @@ std::uint64_t mark_of_payees(const ProposerPreparation::Validators& payees, cons
     }
     return mark;
 }
+
+Task<Result<void>> send_nothing() { co_return success(); }
 
 }  // namespace
 
@@ -93,8 +93,9 @@ bool ProposerPreparation::is_recent_fee_recipient(const beacon::ProposerDuty& du
 }
 
 bool ProposerPreparation::lacks_preferences(Slot slot) const {
-    const auto first = preferences_.lower_bound({slot, Root{}});
-    return parts_.fork_of(slot) >= ethereum::ForkName::kGloas && (first == preferences_.end() || first->first != slot);
+    return parts_.fork_of(slot) >= ethereum::ForkName::kGloas && std::ranges::none_of(preferences_, [slot](const auto& one) {
+               return one.first.first == slot && one.second.accepted;
+           });
 }
 
 std::uint64_t ProposerPreparation::payees_mark() const {
@@ -205,7 +206,7 @@ std::vector<std::pair<PublicKey, ProposerPreferences>> ProposerPreparation::pref
             if (duty.slot <= slot || !payee || told || parts_.unknown_fork_at(duty.slot)) continue;
             if (!on_duty && duty.slot != slot + 1) continue;
             due.emplace_back(duty.key, ProposerPreferences{*proposals.dependent_root, duty.slot, duty.validator_index, *payee,
-                                                           settings_.gas_limit(duty.key, of_chain)});
+                                                           settings_.target_gas_limit(duty.key, of_chain)});
         }
     }
     return due;
@@ -213,6 +214,7 @@ std::vector<std::pair<PublicKey, ProposerPreferences>> ProposerPreparation::pref
 
 Task<void> ProposerPreparation::tell_preferences(Slot slot) {
     preferences_.erase(preferences_.begin(), preferences_.lower_bound({slot, Root{}}));
+    repeat_next_preferences(slot);
     const std::vector<std::pair<PublicKey, ProposerPreferences>> due = preferences_due(slot);
     const bool on_duty = parts_.may_perform(slot);
     std::vector<SignedPreferences> all;
@@ -221,35 +223,69 @@ Task<void> ProposerPreparation::tell_preferences(Slot slot) {
         const std::optional<SignedPreferences> made = co_await sign_preferences(key, preferences);
         if (made) all.push_back(*made);
     }
-    if (!all.empty()) post(std::move(all), on_duty);
-}
-
-// In the order of their slots. A node that comes back late is told those that are still to come.
-void ProposerPreparation::post(std::vector<SignedPreferences> preferences, bool on_duty) {
-    for (const SignedPreferences& one : preferences) {
-        preferences_.emplace(one.message.proposal_slot, one.message.dependent_root);
-    }
-    const Slot last = preferences.back().message.proposal_slot;
-    PreparationMessage notice;
-    notice.kind = PreparationKind::kPreferences;
-    notice.until = parts_.start_of(last);
-    notice.on_duty = on_duty;
+    if (all.empty()) co_return;
     // Before a restart or takeover, they may have been published with the previous address.
-    notice.may_be_duplicate = !on_duty || std::ranges::any_of(preferences, [this](const SignedPreferences& one) {
+    const bool may_be_duplicate = !on_duty || std::ranges::any_of(all, [this](const SignedPreferences& one) {
         return store_.history().has_previous(one.message.validator_index, one.message.proposal_slot);
     });
+    for (const SignedPreferences& one : all) {
+        preferences_.emplace(PreferenceKey{one.message.proposal_slot, one.message.dependent_root},
+                             Preference{one, false, one.message.proposal_slot == slot + 1});
+    }
+    post(std::move(all), on_duty, may_be_duplicate);
+}
+
+// A node that has lost them, as in a restart that went unnoticed, would pay another address. That shows only in its block, when
+// nodes no longer accept the slot's preferences.
+void ProposerPreparation::repeat_next_preferences(Slot slot) {
+    const bool on_duty = parts_.may_perform(slot);
+    if (!on_duty && settings_.prepare_on_duty_only) return;
+    std::vector<SignedPreferences> next;
+    for (auto& [key, preference] : preferences_) {
+        if (key.first == slot + 1 && !std::exchange(preference.repeated, true)) next.push_back(preference.signed_message);
+    }
+    if (!next.empty()) post(std::move(next), on_duty, true);
+}
+
+// `preferences` are in the order of their slots.
+void ProposerPreparation::post(std::vector<SignedPreferences> preferences, bool on_duty, bool may_be_duplicate) {
+    PreparationMessage notice;
+    notice.kind = PreparationKind::kPreferences;
+    notice.until = parts_.start_of(preferences.back().message.proposal_slot);
+    notice.on_duty = on_duty;
+    notice.may_be_duplicate = may_be_duplicate;
     notice.optional = true;
-    notice.attempts_max = kPreferenceAttempts;
-    notice.on_accepted = [this, count = preferences.size()] { counters_.preferences += count; };
-    notice.send = [this, all = std::move(preferences), fork = parts_.fork_of(last)](beacon::BeaconNode& node,
-                                                                                    SteadyTime deadline) {
-        std::vector<SignedPreferences> to_come = all;
-        const Slot now = parts_.slots.slot_at(parts_.clock.now());
-        std::erase_if(to_come, [now](const SignedPreferences& one) { return one.message.proposal_slot <= now; });
-        return node.publish_preferences(std::make_shared<const std::string>(beacon::encode_preferences(to_come)), fork,
-                                        deadline);
+    notice.send = [this, all = std::move(preferences)](beacon::BeaconNode& node, SteadyTime deadline) {
+        return send_preferences(node, all, deadline);
     };
     notices_.post(std::move(notice));
+}
+
+// Leaves out those whose slot has begun or whose branch was abandoned, for which a node may reject the whole request.
+Task<Result<void>> ProposerPreparation::send_preferences(beacon::BeaconNode& node, std::vector<SignedPreferences> preferences,
+                                                         SteadyTime deadline) {
+    const Slot now = parts_.slots.slot_at(parts_.clock.now());
+    const Epoch epoch = parts_.epoch_of(now);
+    const std::optional<Root> this_root = proposals_(epoch).dependent_root;
+    const std::optional<Root> next_root = proposals_(epoch + 1).dependent_root;
+    std::erase_if(preferences, [&](const SignedPreferences& one) {
+        if (one.message.proposal_slot <= now) return true;
+        const std::optional<Root>& root = parts_.epoch_of(one.message.proposal_slot) == epoch ? this_root : next_root;
+        if (!root || *root == one.message.dependent_root) return false;
+        // They are signed again if that branch returns.
+        preferences_.erase({one.message.proposal_slot, one.message.dependent_root});
+        return true;
+    });
+    if (preferences.empty()) co_return success();
+    auto body = std::make_shared<const std::string>(beacon::encode_preferences(preferences));
+    const ethereum::ForkName fork = parts_.fork_of(preferences.back().message.proposal_slot);
+    const Result<void> published = co_await node.publish_preferences(std::move(body), fork, deadline);
+    if (!published) co_return published;
+    for (const SignedPreferences& one : preferences) {
+        const auto known = preferences_.find({one.message.proposal_slot, one.message.dependent_root});
+        if (known != preferences_.end() && !std::exchange(known->second.accepted, true)) ++counters_.preferences;
+    }
+    co_return success();
 }
 
 // One list for each proposal: it is of use until then.
@@ -269,13 +305,14 @@ Task<void> ProposerPreparation::tell_builders(Slot slot) {
             const auto body = std::make_shared<const std::string>(beacon::encode_builder_preferences(preferences));
             PreparationMessage notice;
             notice.kind = PreparationKind::kBuilderPreferences;
-            notice.send = [body, fork = parts_.fork_of(duty.slot)](beacon::BeaconNode& node, SteadyTime deadline) {
-                return node.publish_builder_preferences(body, fork, deadline);
+            notice.send = [this, body, duty, wanted](beacon::BeaconNode& node, SteadyTime deadline) {
+                // A retry must not bring back builders or terms that have changed since.
+                if (settings_.bid_terms(duty.key).builders != wanted) return send_nothing();
+                return node.publish_builder_preferences(body, parts_.fork_of(duty.slot), deadline);
             };
             notice.until = parts_.start_of(duty.slot);
             notice.on_duty = true;
             notice.optional = true;
-            notice.attempts_max = kPreferenceAttempts;
             notices_.post(std::move(notice));
         }
     }

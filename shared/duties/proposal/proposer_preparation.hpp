@@ -10,7 +10,6 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -67,7 +66,7 @@ public:
     [[nodiscard]] PreparationCounters counters() const;
     // Whether the block may pay this address: it is the configured one, or was within the last two epochs.
     [[nodiscard]] bool is_recent_fee_recipient(const beacon::ProposerDuty& duty, const Address& address) const;
-    // Whether the slot needs proposer preferences, and this process has signed none.
+    // Whether the slot needs proposer preferences, and no node has accepted any from this process.
     [[nodiscard]] bool lacks_preferences(Slot slot) const;
     // The owner loads and runs it.
     [[nodiscard]] FeeRecipientStore& store() { return store_; }
@@ -75,6 +74,11 @@ public:
 private:
     using Preparations = std::vector<beacon::ProposerPreparation>;
     using PreferenceKey = std::pair<Slot, Root>;  // proposal slot, dependent root: the first for a pair is the one that counts
+    struct Preference {
+        beacon::SignedPreferences signed_message;
+        bool accepted{false};  // by any node
+        bool repeated{false};  // it was posted in the slot before the proposal
+    };
 
     DutyParts parts_;
     PreparationSender& notices_;
@@ -89,7 +93,7 @@ private:
     WorkSignal repeat_;
     std::optional<Epoch> prepared_in_;
     std::uint64_t prepared_mark_{0};  // of whom it was
-    std::set<PreferenceKey> preferences_;
+    std::map<PreferenceKey, Preference> preferences_;
     FeeRecipientStore store_;
     std::optional<std::pair<Epoch, std::uint64_t>> recorded_for_;  // with payees_mark()
     std::map<std::pair<Slot, PublicKey>, std::vector<ExternalBuilder>> builders_told_;
@@ -103,7 +107,10 @@ private:
     Task<void> tell_preferences(Slot slot);
     [[nodiscard]] std::vector<std::pair<PublicKey, ethereum::ProposerPreferences>> preferences_due(Slot slot) const;
     Task<std::optional<beacon::SignedPreferences>> sign_preferences(PublicKey key, ethereum::ProposerPreferences preferences);
-    void post(std::vector<beacon::SignedPreferences> preferences, bool on_duty);
+    void repeat_next_preferences(Slot slot);
+    void post(std::vector<beacon::SignedPreferences> preferences, bool on_duty, bool may_be_duplicate);
+    Task<Result<void>> send_preferences(beacon::BeaconNode& node, std::vector<beacon::SignedPreferences> preferences,
+                                        SteadyTime deadline);
     Task<void> tell_builders(Slot slot);
 };
 

@@ -101,7 +101,7 @@ TEST_F(PreparationSenderTest, RefusedMessage_BlocksNoOtherMessage) {
     EXPECT_EQ(count("node1 2"), 1U);
 }
 
-TEST_F(PreparationSenderTest, NodeWithoutTheEndpoint_IsSkippedUntilItReconnects) {
+TEST_F(PreparationSenderTest, NodeWithoutTheEndpoint_IsNoProblem_AndReceivesItOnceItHasIt) {
     node_1_fails(ErrorCode::kNotFound, "status 410");
     for (int i = 1; i <= 3; ++i) {
         PreparationMessage one = message(i);
@@ -109,12 +109,11 @@ TEST_F(PreparationSenderTest, NodeWithoutTheEndpoint_IsSkippedUntilItReconnects)
         sender.post(std::move(one));
     }
     time.advance(5min);
-    EXPECT_THAT(sent, SizeIs(7));
     EXPECT_THAT(sender.problems(), IsEmpty());
     fakes[0]->behaviour.clear();
-    sender.on_return(0);
-    time.advance(1s);
-    EXPECT_THAT(sent, SizeIs(10));
+    sent.clear();
+    time.advance(9 * kSlotTime);
+    EXPECT_THAT(sent, ::testing::UnorderedElementsAre("node1 1", "node1 2", "node1 3"));
 }
 
 TEST_F(PreparationSenderTest, PreferencesNeedOneNodeThatSupportsThem) {
@@ -131,6 +130,39 @@ TEST_F(PreparationSenderTest, PreferencesNeedOneNodeThatSupportsThem) {
     post();
     ASSERT_THAT(sender.problems(), SizeIs(1));
     EXPECT_THAT(sender.problems()[0].detail, HasSubstr("no beacon node supports the endpoint"));
+}
+
+TEST_F(PreparationSenderTest, Preferences_DoNotWaitForAnotherKindThatHangs) {
+    fakes[0]->behaviour["register_validators"].hang = true;
+    PreparationMessage hanging = message(1, PreparationKind::kRegistrations);
+    hanging.send = [](beacon::BeaconNode& node, SteadyTime deadline) { return node.register_validators(nullptr, deadline); };
+    sender.post(std::move(hanging));
+    time.advance(1s);
+    sender.post(message(2, PreparationKind::kPreferences));
+    time.advance(1s);
+    EXPECT_EQ(count("node1 2"), 1U);
+}
+
+TEST_F(PreparationSenderTest, Preferences_AreNoProblemOfANodeThatHasJustBecomeOptimistic) {
+    for (auto* fake : fakes) fake->sync.is_optimistic = true;
+    sender.post(message(1, PreparationKind::kPreferences));
+    for (int step = 0; step < 100; ++step) {
+        time.advance(250ms);
+        ASSERT_THAT(sender.problems(), IsEmpty()) << step;
+    }
+}
+
+TEST_F(PreparationSenderTest, RefusedMessageThatHasExpired_IsNoProblemBesideAnAcceptedOne) {
+    sender.post(message(1, PreparationKind::kPreferences));
+    time.advance(1s);
+    node_1_fails(ErrorCode::kUnavailable, "status 503");
+    PreparationMessage refused = message(2, PreparationKind::kPreferences);
+    refused.until = clock.steady() + 5s;
+    sender.post(std::move(refused));
+    time.advance(4s);
+    EXPECT_THAT(sender.problems(), SizeIs(1));
+    time.advance(2s);
+    EXPECT_THAT(sender.problems(), IsEmpty());
 }
 
 TEST_F(PreparationSenderTest, RefusedMessage_IsReportedAsAProblem) {
@@ -189,9 +221,9 @@ TEST_F(PreparationSenderTest, ExpiredOrWithdrawn_NotSent) {
     PreparationMessage late = message(2);
     late.until = clock.steady() + 1s;
     sender.post(std::move(late));
-    sender.post(message(3, PreparationKind::kPreferences));
+    sender.post(message(3, PreparationKind::kSubscriptions));
     time.advance(500ms);
-    sender.withdraw(PreparationKind::kPreferences);
+    sender.withdraw(PreparationKind::kSubscriptions);
     time.advance(1min);
     EXPECT_EQ(count("node1 1"), 1U);
     EXPECT_EQ(count("node1 2") + count("node1 3"), 0U);

@@ -231,8 +231,11 @@ TEST_F(ProposerPreparationTest, Preferences_FromOneEpochBeforeGloas_InTheDomainO
     ASSERT_THAT(door.signed_messages, SizeIs(2));
     EXPECT_EQ(door.signed_messages[0].domain, domain(ethereum::kDomainProposerPreferences, Epoch{1}));
     EXPECT_EQ(preparation->counters().preferences, 2U);
-    time.advance(kEpochTime);
-    EXPECT_THAT(preferences(), SizeIs(2)) << "once for each slot";
+    go_to(Slot{45}, 1s);
+    ASSERT_THAT(preferences(), SizeIs(3)) << "those of slot 40 were repeated in the slot before it";
+    EXPECT_EQ(preferences()[2], preferences()[0]);
+    EXPECT_THAT(door.signed_messages, SizeIs(2));
+    EXPECT_EQ(preparation->counters().preferences, 2U);
 }
 
 TEST_F(ProposerPreparationTest, Preferences_OnlyForSlotsToCome_WhereTheDependentRootIsKnown) {
@@ -278,13 +281,27 @@ TEST_F(ProposerPreparationTest, Preferences_AgainOnAnotherBranch) {
     EXPECT_THAT(preferences(), SizeIs(2));
 }
 
-TEST_F(ProposerPreparationTest, Preferences_ThatNoNodeTakes_AFewAttempts) {
+TEST_F(ProposerPreparationTest, Preferences_AreRepeatedUntilTheyAreAccepted) {
+    proposals[Epoch{1}] = {{proposal(kFirst, 60)}, root_of(0xD1)};
+    all_nodes("publish_preferences", {{}, false, Error{ErrorCode::kUnavailable, "503"}});
+    begin(Slot{40});
+    go_to(Slot{59}, 9s);
+    EXPECT_TRUE(preparation->lacks_preferences(Slot{60}));
+    EXPECT_THAT(notices->problems(), SizeIs(3));
+    all_nodes("publish_preferences", {});
+    time.advance(2900ms);
+    EXPECT_FALSE(preparation->lacks_preferences(Slot{60}));
+    EXPECT_THAT(notices->problems(), IsEmpty());
+}
+
+TEST_F(ProposerPreparationTest, Preferences_OfAnAbandonedBranch_AreNotRepeated) {
     proposals[Epoch{1}] = {{proposal(kFirst, 60)}, root_of(0xD1)};
     all_nodes("publish_preferences", {{}, false, Error{ErrorCode::kRefused, "400"}});
     begin(Slot{40});
-    time.advance(10 * kSlotTime);
-    EXPECT_EQ(fakes[0]->asked["publish_preferences"], 3U);
-    EXPECT_EQ(preparation->counters().preferences, 0U);
+    proposals[Epoch{1}] = {{}, root_of(0xD2)};
+    time.advance(3 * kSlotTime);
+    EXPECT_EQ(fakes[0]->asked["publish_preferences"], 1U);
+    EXPECT_THAT(notices->problems(), IsEmpty());
 }
 
 TEST_F(ProposerPreparationTest, Gloas_BuildersAreToldOfEachProposal_Once) {
@@ -309,7 +326,8 @@ TEST_F(ProposerPreparationTest, Gloas_FeeRecipientsGoOn_ToEachNodeThatStillTakes
     time.advance(3 * kEpochTime);
     EXPECT_THAT(fakes[0]->prepared, SizeIs(4));
     EXPECT_THAT(fakes[2]->prepared, SizeIs(4));
-    EXPECT_EQ(fakes[1]->asked["prepare_proposers"], 1U);
+    EXPECT_THAT(notices->problems(), IsEmpty());
+    EXPECT_LE(fakes[1]->asked["prepare_proposers"], 16U) << "with the usual backoff, which reaches 8 slots";
 }
 
 }  // namespace
