@@ -27,7 +27,7 @@ from packager.package import RELEASES, system_name
 
 SETUP = "sudo holdfast setup"
 ANSWERS = {"Folder with your keys": "~/validator_keys", "Fee recipient address": "0x" + "12" * 20,
-           "if these keys have never signed": "none", "Use MEV-Boost?": "", "Start validating": "yes",
+           "if these keys have never signed": "none", "Use builders?": "", "Start validating": "yes",
            "Set up alarms now": "no"}
 ADMIN_PORT = 5999
 SETUP_TIMEOUT = 600.0

@@ -36,7 +36,7 @@ class Leaving(Proof):
         self._procedures = 0
         self._other = self._rig.add_machine("delta", "10.78.0.14")
         self._responses = {"Folder with your keys": "~/validator_keys", "Fee recipient address": FEE_RECIPIENT, "have never signed": "none",
-                           "Use MEV-Boost": "no", "Start validating": "yes", "Set up alarms now": "no", "Type delete": "delete",
+                           "Use builders": "no", "Start validating": "yes", "Set up alarms now": "no", "Type delete": "delete",
                            "continue connecting": "yes", "Do you want to continue": "y"}
         self._install("--proposals-of-ours", "2", others=OTHERS)
         self._rig.apt("update", machine=self._other)

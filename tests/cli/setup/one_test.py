@@ -176,7 +176,7 @@ class TwoKeys(OneMachineTest):
 
         self.assertIn("has no records for 1 of these keys", setup(code=2))
         self.assertFalse(os.path.exists(self.machine.root))
-        self.assertIn("MEV-Boost: off; --builder turns it on", setup("--new-validators"))
+        self.assertIn("Builders: off; --builder turns them on", setup("--new-validators"))
         files = self.hashes()
         history_of(chain, self.keystores, history)
         self.assertRegex(setup(), "(?s)is left unchanged.* 1 validator changed")
@@ -266,7 +266,8 @@ class AtATerminal(OneMachineTest):
         typist.answer("Password of the keystores: ", password)
         typist.answer("or none: ", FEE_RECIPIENT)
         typist.answer("never signed: ", "none")
-        typist.answer("connected to it [no]: ", "yes")
+        typist.answer("than your own [no]: ", "yes")
+        typist.answer("p2p network [none]: ", "")
         typist.answer("Fallback or agreement: ", "both")
         typist.answer("Fallback or agreement: ", "fallback")
         typist.answer("Start validating [no]: ", "yes")
@@ -279,7 +280,7 @@ class AtATerminal(OneMachineTest):
         self.assertIn(f'fee-recipient = "{FEE_RECIPIENT}"', self.machine.read("primary.toml"))
         self.assertIn("attestation-threshold = 1", self.machine.read("primary.toml"))
         self.assertIn(f"{FEE_RECIPIENT}  1 key, the default", typist.shown)
-        self.assertIn('builder = true\non-slashing = "halt-all"\n', self.machine.read("primary.toml"))
+        self.assertIn('builder = true\nbuilder-urls = ["none"]\non-slashing = "halt-all"\n', self.machine.read("primary.toml"))
         for command in commands:
             process = self.run_.start("typed", command.split())
             process.wait_line("listening on|on duty", 60)
