@@ -122,13 +122,14 @@ class Routine(Proof):
         self._run(machine, "status || true")
 
     def _expect_payment(self) -> None:
-        """Beacon nodes learn a change within a slot."""
+        """A block may pay the previous address for two epochs."""
         def recipient() -> str:
             self._rig.book.sleep_to_slot(self._rig.chain.time.slot() + 1, 0.7)
             block = http_json.get(self._rig.chain.nodes[0] + "/eth/v2/beacon/blocks/head")["data"]["message"]
             return fee_recipient_of(block["body"])
 
-        recipients = [recipient() for _ in range(self._rig.chain.time.slots_per_epoch + 2)][2:]
+        epoch = self._rig.chain.time.slots_per_epoch
+        recipients = [recipient() for _ in range(3 * epoch)][2 * epoch:]
         self._expect(NEW_RECIPIENT in recipients and FEE_RECIPIENT not in recipients, f"the blocks paid {recipients}")
 
     def _replace_secondary(self) -> None:

@@ -173,6 +173,8 @@ class Upgrade:
             earlier = version()
             self._install()
             self._configure()
+        if self._chain.info["fork"] == "gloas":  # published proposer preferences stay in force for up to two epochs
+            self._chain.time.wait_slot(self._chain.time.slot() + 2 * self._chain.time.slots_per_epoch)
         judge = Judge(self._chain, self._has_set)
         self._while_waiting = judge.turn
         try:

@@ -65,8 +65,10 @@ class PairTest(SetupTest):
     def start(self, name):
         self.machines[name].holdfast(*self.install_words(name))
 
-    def assert_blocks_pay(self, address):
-        """Beacon nodes learn a change within a slot."""
+    def assert_blocks_pay(self, address, changed=True):
+        """Beacon nodes learn a change within a slot, but published proposer preferences stay in force for up to two epochs."""
+        if changed:
+            self.chain.time.wait_slot(self.chain.time.slot() + 2 * self.chain.time.slots_per_epoch - 2)
         for slot in range(self.next_slot() + 2, self.chain.time.slot() + 5):
             self.chain.time.wait_slot(slot, 0.6)
             self.assertEqual(self.head_fee_recipient(), address)

@@ -122,7 +122,8 @@ class DrawnOperations(PairTest):
         if block and (index := int(block["data"]["message"]["proposer_index"])) < self.validators:
             key = self.all_keys[index]
             self.assertIn(key, self.intent.signers(), self.done)
-            self.assertEqual(fee_recipient_of(block["data"]["message"]["body"]), self.intent.value(key, "fee_recipient"), self.done)
+            recent = {address for (owner, address), last in self.valid_until.items() if owner == key and slot <= last}
+            self.assertIn(fee_recipient_of(block["data"]["message"]["body"]), {self.intent.value(key, "fee_recipient"), *recent}, self.done)
             self.blocks += 1
         return signers
 
@@ -140,9 +141,12 @@ class DrawnOperations(PairTest):
         operations += [self.set_while_the_other_is_down, self.edit_default, self.add, self.enable, self.redeploy, self.lose_machine]
         self.draw.shuffle(operations)
         self.blocks = 0
+        self.valid_until = {}  # the last slot, by key and address: a block may pay the previous address for two epochs
         for operation in operations:
             self.done.append(operation.__name__)
+            before = [(key, self.intent.value(key, "fee_recipient")) for key in self.intent.own]
             operation()
+            self.valid_until |= dict.fromkeys(before, self.chain.time.slot() + 2 * self.chain.time.slots_per_epoch)
             self.judge()
         # After a doppelganger wait, every enabled key signs.
         self.assertEqual(set().union(*(self.judge_slot() for _ in range(40))), self.intent.signers(), self.done)

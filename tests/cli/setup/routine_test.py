@@ -172,7 +172,7 @@ class Settings(PairTest):
         self.assertIn("Result: unchanged", primary.holdfast("set", "--fee-recipient", NEW))
         self.assert_blocks_pay(NEW)
         self.machines["primary"].stop("primary")
-        self.assert_blocks_pay(NEW)
+        self.assert_blocks_pay(NEW, changed=False)
 
         # The primary gets what it has missed, and its unchanged file does not undo that.
         self.assertIn("the other instance has not confirmed", secondary.holdfast("set", "--fee-recipient", POOL, code=3))
@@ -223,7 +223,7 @@ class Settings(PairTest):
             for line in (f"primary: {first}, {third} (threshold 1)", f"secondary: {second}, {third} (threshold 1)", f"Result: {result}"):
                 self.assertIn(line, printed)
         primary.holdfast("set", "--remove-beacon-node", first)
-        self.assert_blocks_pay(FEE_RECIPIENT)
+        self.assert_blocks_pay(FEE_RECIPIENT, changed=False)
         self.chain.faults(0, down=True)
         self.assert_all_included(begun)
         self.assertEqual(list(self.verdict("primary").values())[2:], ["ready: secondary can take over", "none"])
@@ -333,5 +333,5 @@ class LostMachines(PairTest):
         wait_until(lambda: set(self.recipients("primary").values()) == {NEW}, LONG, "the new primary to get the settings")
         self.wait_verdict("primary", "Failover", "ready")
         self.instance("primary", "failback")
-        self.assert_blocks_pay(NEW)
+        self.assert_blocks_pay(NEW, changed=False)
         self.assert_all_included(begun)
