@@ -221,7 +221,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="scripts/prove mixed-pair", description=__doc__, allow_abbrev=False,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--from", metavar="COMMIT",
-                        help="the earlier release to build, unless HOLDFAST_OLDER_BIN is set: 2644558, fd46cc11 or 8e54cabd (default)")
+                        help="the earlier release to build, unless HOLDFAST_OLDER_BIN is set: 2644558, fd46cc11, 8e54cabd or cd8e1f75 (default)")
     parser.add_argument("--keep-logs", action="store_true", help="keep the programs' logs")
     options = parser.parse_args()
     return int(conclude("mixed-pair", lambda: prove(options.keep_logs)))

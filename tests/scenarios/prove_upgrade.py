@@ -59,7 +59,7 @@ def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/prove upgrade", description=__doc__, allow_abbrev=False,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--from", metavar="COMMIT",
-                        help="the release to build and upgrade from, unless HOLDFAST_OLDER_BIN is set: 5114cf6, 2644558, fd46cc11 or 8e54cabd (default)")
+                        help="the release to build and upgrade from, unless HOLDFAST_OLDER_BIN is set: 5114cf6, 2644558, fd46cc11, 8e54cabd or cd8e1f75 (default)")
     parser.add_argument("--no-pause", action="store_true", help="leave automatic failover on")
     parser.add_argument("--slot-ms", type=int, default=4000, metavar="MS", help="length of a slot (default 4000)")
     parser.add_argument("--json", action="store_true", help="print only the JSON line")
