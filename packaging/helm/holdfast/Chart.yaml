@@ -2,5 +2,5 @@ apiVersion: v2
 name: holdfast
 description: An Ethereum validator client with failover and replicated slashing protection
 type: application
-version: 0.5.0
+version: 0.5.1
 kubeVersion: ">=1.25.0-0"
