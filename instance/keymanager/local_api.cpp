@@ -293,6 +293,11 @@ Task<Result<LocalApi::Report>> LocalApi::change_settings(std::string body) {
         signing::KeySettings wanted = only(setting, change.value().values);
         std::vector<PublicKey> others = registry_.keys();
         std::erase_if(others, [&](const PublicKey& key) {
+            // The same gas limit from a file may be without effect.
+            const duties::ProposerSettings& proposers = registry_.proposers();
+            if (wanted.gas_limit && (proposers.default_gas_limit_from_file ||
+                                     proposers.gas_limits_from_files.contains(registry_.validator_key(key))))
+                return false;
             return only(setting, wanted.empty() ? manager_.key_registry().choice(key) : registry_.find(key).settings) == wanted;
         });
         std::vector<Setting> one(1, setting);

@@ -234,8 +234,8 @@ int change_settings(const SetOptions& options, const LocalInstance& instance) {
     });
     const Result<Json::Value> response = instance.call("POST", "/v1/settings", json.take_line());
     if (!response) return fail(kSetProgram, response.error().message);
-    if (options.values.gas_limit_source && !response.value().isMember("builder_urls"))
-        return fail(kSetProgram, "gas-limit-source: the running instance is an earlier version; restart it, and repeat this");
+    if ((options.values.gas_limit_source || options.values.builder_config) && !response.value().isMember("builder_urls"))
+        return fail(kSetProgram, "the running instance is an earlier version; restart it, and repeat this command");
     if (options.keys.empty()) print_defaults(response.value());
     print_format("Stored at %s. `holdfast keys list` shows each validator's settings.\n",
                  LocalInstance::confirmed(response.value()).c_str());

@@ -102,6 +102,14 @@ class GloasPair(PairTest):
         self.begin_epoch()
         self.assertEqual(self.gas_limits(), {OLD_LIMIT})
 
+    def test_a_command_that_repeats_an_imported_gas_limit_applies_it(self) -> None:
+        entries = "".join(f'[keys."{key}"]\ngas_limit = {OLD_LIMIT}\n' for key in self.pubkeys())
+        pathlib.Path(self.keystores, "settings.toml").write_text(entries)
+        self.install()
+        self.record_requests()
+        self.set("--gas-limit", OLD_LIMIT, "--validators", "all")
+        self.assertEqual((self.problems(), self.gas_limits()), ({"gas_limit_differs"}, {OLD_LIMIT}))
+
 
 class DialogTest(SetupTest):
     simulated = False
