@@ -104,6 +104,7 @@ void performance_fields(json::Fields& fields, Performance& performance) {
     fields.required("disputed", performance.disputed);
     fields.required("included", performance.progress.included);
     fields.omit_empty("some_included", performance.some_included);
+    fields.omit_empty("execution_fault", performance.execution_fault);
     fields.omit_empty("block_refused", performance.progress.block_refused);
     fields.required("signable_keys", performance.progress.signable_keys, json::kCount);
     fields.required("heads", performance.progress.heads, json::List{kRecentHeadJson, 256, "more than 256 heads"});

@@ -160,7 +160,7 @@ private:
         if (status_.other->redundancy == Redundancy::kUnconfirmed) return "there is no connection to " + other();
         if (status_.other->redundancy == Redundancy::kRefused) return "the protectors would refuse attestations of " + other();
         if (status_.comparison.is_split()) return "the beacon nodes of the two instances follow different branches";
-        if (peer.unable || !peer.loses.empty()) return other() + " would miss duties";
+        if (peer.unable || peer.execution_fault || !peer.loses.empty()) return other() + " would miss duties";
         return peer.shortfall;
     }
 

@@ -183,6 +183,8 @@ std::string Role::refuse_move(bool to_us, bool by_force) const {
     const bool is_split = !comparison_.conflict.empty();
     if (informed() && !shortfall.empty())
         return fmt::format("{} would miss duties: {}{}", target, shortfall, is_split ? hint : "");
+    if (informed() && standing.execution_fault && !(to_us ? comparison_.peer : comparison_.ours).execution_fault)
+        return fmt::format("{} would miss blocks: its beacon nodes report a fault of their execution clients{}", target, hint);
     if (informed() && is_split && !is_failback) return comparison_.conflict + hint;
     if (!to_us && !watch_.reports_ready() && in_force(FailoverRule::kHandoverOnlyIfOtherReady))
         return "no other instance is ready to take over: " + watch_.summary();

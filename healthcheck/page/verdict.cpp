@@ -67,7 +67,8 @@ SigningLine own_signing_line(const HealthDocument& health, std::size_t signers, 
         const bool some_sign = performance.able && !performance.disputed && signers > 0 && !all_halted;
         return stopped_line(some_sign, *stop);
     }
-    if (!performance.losing_duties.empty()) return {SigningState::kLosing, "DUTIES ARE BEING LOST at " + health.instance};
+    if (performance.execution_fault || !performance.losing_duties.empty())
+        return {SigningState::kLosing, "DUTIES ARE BEING LOST at " + health.instance};
     if (const CheckState* head = find_failing(health.checks, Check::kChainHead); head != nullptr && signers + held_back > 0) {
         if (signers == 0) return stopped_line(false, *head);
         return {SigningState::kUnconfirmed, "NOT CONFIRMED: " + sentence_of(Problem{head->code()})};

@@ -116,6 +116,8 @@ Deficit find_deficit(const Performance& one, const Performance& other, bool is_b
 Standing own_standing(const Performance& performance) {
     const validator::Progress& progress = performance.progress;
     Standing standing{{}, performance.losing_duties, !performance.able, progress.included, performance.some_included};
+    standing.execution_fault = performance.execution_fault;
+    standing.execution_suspected = progress.execution_suspected;
     standing.block_refused = progress.block_refused;
     standing.has_proposed = !progress.heads.empty() && progress.heads.front().own;
     return standing;

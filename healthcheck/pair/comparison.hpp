@@ -14,11 +14,13 @@ namespace holdfast::healthcheck {
 // An instance's own report for the comparison: `performance` in /healthz.
 struct Performance {
     bool able{false};
-    std::string losing_duties;  // name and detail of the first failing check with that impact; empty if none
-    std::string impaired;       // likewise
+    std::string losing_duties;  // name and detail of the first failing check with that impact, but see `execution_fault`
+    std::string impaired;       // likewise; both are empty if there is none
     bool disputed{false};       // it refuses disputed checkpoints
     validator::Progress progress;
     bool some_included{false};  // since it went on duty; only for reports
+    // The check `execution_clients` fails. Unlike other causes of lost duties, this one and its repair show on standby too.
+    bool execution_fault{false};
     friend bool operator==(const Performance&, const Performance&) = default;
 };
 
@@ -43,12 +45,14 @@ struct Standing {
     bool behind{false};      // it lacks blocks at this moment
     bool far_behind{false};  // eight of those are newer than its head, on whichever branch
     bool has_newer_head{false};
-    bool late{false};             // its beacon nodes miss attestation deadlines that the other's meet
-    bool late_since_move{false};  // likewise, counting only the blocks that both have followed since duty last moved
-    bool outdated{false};         // its fee recipients differ from the other's, and it cannot update them
-    bool accepted{false};         // the branches differ, and the operator has accepted only this one
-    bool block_refused{false};    // Progress::block_refused
-    bool has_proposed{false};     // its head is its own block
+    bool late{false};                 // its beacon nodes miss attestation deadlines that the other's meet
+    bool late_since_move{false};      // likewise, counting only the blocks that both have followed since duty last moved
+    bool outdated{false};             // its fee recipients differ from the other's, and it cannot update them
+    bool accepted{false};             // the branches differ, and the operator has accepted only this one
+    bool execution_fault{false};      // Performance::execution_fault
+    bool execution_suspected{false};  // Progress::execution_suspected
+    bool block_refused{false};        // Progress::block_refused
+    bool has_proposed{false};         // its head is its own block
     std::string
         shortfall{};  // it has fewer signable keys or blocks at this moment; unlike `deficit`, this need not have lasted
 };

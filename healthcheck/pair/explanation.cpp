@@ -47,6 +47,7 @@ std::string explain(Reason reason, const PairView& view, const PeerWatch& watch,
         case Reason::kFewerKeys:
         case Reason::kImpaired: return view.active().deficit.why;
         case Reason::kBlockRefused: return "the beacon nodes of " + active + " refuse to produce the block of this slot";
+        case Reason::kExecutionFault: return "the beacon nodes of " + active + " report a fault of their execution clients";
         case Reason::kLosesDuties: return active + " is missing duties: " + view.active().loses;
         case Reason::kLate: return "the beacon nodes of " + active + " import blocks after the attestation deadline";
         case Reason::kFailback: return peer + " is ready again: " + poll.sentence;

@@ -10,7 +10,7 @@ namespace holdfast::healthcheck {
 
 void FailbackTimer::observe(const Poll& poll, const Comparison& comparison, SteadyTime now) {
     const bool repaired = poll.able && std::exchange(recoveries_, poll.recoveries) != poll.recoveries;
-    if (repaired || !comparison.ours.loses.empty()) end_wait_for_repair();
+    if (repaired || comparison.ours.execution_fault || !comparison.ours.loses.empty()) end_wait_for_repair();
     const bool wants = poll.wants_duty && !is_worse(comparison.peer);
     ready_since_ = wants ? std::optional{ready_since_.value_or(now)} : std::nullopt;
     performing_since_ = poll.performs() ? std::optional{performing_since_.value_or(now)} : std::nullopt;

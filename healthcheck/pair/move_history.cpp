@@ -25,7 +25,10 @@ bool MoveHistory::Record::observe(const Standing& standing, bool on_duty, bool o
 }
 
 void MoveHistory::observe(const Comparison& comparison, bool we_are_on_duty, bool peer_is_on_duty, SteadyTime now) {
-    if ((we_are_on_duty ? comparison.ours : comparison.peer).has_proposed) both_refused_until_ = {};
+    const Standing& standby = we_are_on_duty ? comparison.peer : comparison.ours;
+    // An outage of the standby's clients explains its refusal, or is their restart.
+    const bool may_be_repaired = standby.unable || standby.execution_fault;
+    if (may_be_repaired || (we_are_on_duty ? comparison.ours : comparison.peer).has_proposed) both_refused_until_ = {};
     if (comparison.ours.block_refused && comparison.peer.block_refused && in_force(FailoverRule::kSharedRefusalBacksOff))
         both_refused_until_ = now + 2 * std::max(times_.failback_after, kTryPauseMin);
     const bool ours_work = ours_.observe(comparison.ours, we_are_on_duty, peer_is_on_duty);

@@ -40,20 +40,26 @@ Performance PairObserver::own_performance() const {
     if (impairment == nullptr) impairment = find_failing(checks_.all(), Check::kAllDuties);
     const std::optional<validator::Outcome>& outcome = progress.outcome;
     const bool some_included = outcome && (outcome->included > 0 || outcome->sync.included > 0);
-    return {checks_.able(),       describe(checks_.first_bad(Impact::kLosesDuties)),
-            describe(impairment), has_failing_check(checks_.all(), Check::kCheckpoints),
-            std::move(progress),  some_included};
+    const auto loss = std::ranges::find_if(checks_.all(), [](const CheckState& check) {
+        return !check.ok && check.impact == Impact::kLosesDuties && !check.is(Check::kExecutionClients);
+    });
+    return {.able = checks_.able(),
+            .losing_duties = describe(loss == checks_.all().end() ? nullptr : &*loss),
+            .impaired = describe(impairment),
+            .disputed = has_failing_check(checks_.all(), Check::kCheckpoints),
+            .progress = std::move(progress),
+            .some_included = some_included,
+            .execution_fault = has_failing_check(checks_.all(), Check::kExecutionClients)};
 }
 
 // The two instances detect a shared outage at different times, so a failing instance on duty is compared with a fresh sample.
 Performance PairObserver::own_performance_beside(const std::optional<Performance>& peer, bool peer_on_duty) const {
     Performance ours = own_performance();
     if (!peer_on_duty || (peer && peer->able && peer->losing_duties.empty())) return ours;
-    if (ours.progress.execution_suspected) ours.losing_duties = "its execution client may have a fault too";
     for (const validator::HealthCheck& check : duty_.checks()) {
         if (check.ok) continue;
         ours.able = ours.able && check.impact() != Impact::kUnable;
-        if (check.impact() == Impact::kLosesDuties)
+        if (check.impact() == Impact::kLosesDuties && check.id != Check::kExecutionClients)
             ours.losing_duties = std::string{health::row_of(check.id).name} + ": " + check.detail;
     }
     return ours;

@@ -35,6 +35,7 @@ enum class Reason : std::uint8_t {
     kBlockRefused,
     kLosesDuties,
     kFewerKeys,
+    kExecutionFault,
     kStandbyWorse,
     kLate,
     kImpaired,

@@ -37,6 +37,7 @@ constexpr std::array kRuleRows{
     RuleRow{Reason::kBlockRefused, "block_refused", Step::kMove},
     RuleRow{Reason::kLosesDuties, "loses_duties", Step::kMove},
     RuleRow{Reason::kFewerKeys, "fewer_keys", Step::kMove},
+    RuleRow{Reason::kExecutionFault, "execution_fault", Step::kMove},
     RuleRow{Reason::kStandbyWorse, "standby_worse", Step::kStay},
     RuleRow{Reason::kLate, "late", Step::kMove},
     RuleRow{Reason::kImpaired, "impaired", Step::kMove},
@@ -62,10 +63,20 @@ bool handover_failed(const PairView& view) {
 // another try, unless it had those in the last one too.
 bool more_keys_count(const Precedents& past) { return !past.standby_failed || (past.may_try && !past.keys_differed_in_try); }
 
-// The instance on duty gets no block for this slot, and the standby may.
-bool standby_would_propose(const PairView& view) {
+// It may get a block, would pay the right address, and has all keys.
+bool would_propose(const Standing& standby) {
+    return !standby.execution_fault && !standby.block_refused && !standby.outdated && !standby.deficit.misses_duties();
+}
+
+bool refusal_moves_duty(const PairView& view) {
+    return view.active().block_refused && !view.past.both_refused && would_propose(view.standby()) &&
+           in_force(FailoverRule::kRefusedBlockMovesDuty);
+}
+
+// No block is lost yet, and the instance on duty may still attest. So the standby must be beyond doubt.
+bool execution_fault_moves_duty(const PairView& view) {
     const Standing& standby = view.standby();
-    return view.active().block_refused && !view.past.both_refused && !standby.outdated && !standby.deficit.misses_duties();
+    return view.active().execution_fault && would_propose(standby) && !standby.execution_suspected && !view.past.standby_failed;
 }
 
 }  // namespace
@@ -119,9 +130,10 @@ Reason decide(const PairView& view) {
     if (across && !(standby.has_newer_head && (past.may_try || past.last_try_on_one_branch))) return kBranchBackoff;
     if (deficit == Deficit::Kind::kBlocks) return kFewerBlocks;
     if (standby.behind || !standby.loses.empty()) return kStandbyFails;
-    if (acts && !across && standby_would_propose(view) && in_force(Rule::kRefusedBlockMovesDuty)) return kBlockRefused;
+    if (acts && !across && refusal_moves_duty(view)) return kBlockRefused;
     if (may_try && !active.loses.empty() && in_force(Rule::kPoorOutcomeStartsTrial)) return kLosesDuties;
     if (deficit == Deficit::Kind::kKeys && more_keys_count(past)) return kFewerKeys;
+    if (acts && !across && execution_fault_moves_duty(view)) return kExecutionFault;
     if (is_worse(standby)) return kStandbyWorse;
     if (may_try && active.late_since_move && !(past.standby_failed && past.both_tried)) return kLate;
     if (deficit == Deficit::Kind::kImpaired && !past.standby_failed && !past.impairment_accepted) return kImpaired;
@@ -154,7 +166,7 @@ Reason decide_if_stuck(const PairView& view) {
 }
 
 bool is_worse(const Standing& standby) {
-    return standby.deficit.exists() || standby.late || standby.outdated || !standby.loses.empty();
+    return standby.deficit.exists() || standby.late || standby.outdated || standby.execution_fault || !standby.loses.empty();
 }
 
 std::span<const RuleRow> rule_rows() { return kRuleRows; }

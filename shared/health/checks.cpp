@@ -98,7 +98,7 @@ constexpr std::array kCheckRows{
         .id = Check::kProposals,
         .name = "proposals",
         .impact = Impact::kImpaired,
-        .partial = Partial{Impact::kWarning, "the other instance has taken over a block that these beacon nodes refused"},
+        .partial = Partial{Impact::kWarning, "duty has moved for a block that these beacon nodes refused"},
         .passes =
             "the beacon nodes or the signer did not fail the last two blocks or payloads, or that was over four epochs ago, or "
             "`beacon_nodes` or `execution_clients` has shown the cause since"},

@@ -22,6 +22,10 @@ def codes(instance: Instance) -> list[str]:
     return [problem["code"] for problem in instance.status()["problems"] if not problem.get("advisory")]
 
 
+def failing_checks(instance: Instance) -> set[str]:
+    return {check["name"] for check in instance.health()["checks"] if not check["ok"]}
+
+
 class NodeRig(RigTest):
     """Node 0 is the primary's, and node 1 the secondary's."""
 
@@ -97,10 +101,41 @@ class PrimaryOnDuty(NodeRig):
             self.chain.faults(failing, refuses_blocks=True)
             self.assert_proposed(number * INTERVAL)
 
-    def test_a_refusal_at_both_moves_duty_once(self) -> None:
+    def test_a_refusal_at_both_moves_duty_once_until_a_node_restarts(self) -> None:
         self.chain.fault_all(refuses_blocks=True)
-        self.run_to(2 * INTERVAL + 4)
+        self.run_to(INTERVAL + 2)
+        self.assertEqual([failing_checks(one) & {"proposals"} for one in self.pair.both], [{"proposals"}] * 2)
+        self.run_to(2 * INTERVAL + 2)
         self.assertEqual(self.count_moves(), 1)
+        self.chain.faults(self.active_node, **STOPPED)
+        self.run_to(2 * INTERVAL + 4)
+        self.chain.faults(self.active_node)
+        self.assert_proposed(3 * INTERVAL)
+
+    def test_execution_clients_may_be_restarted_in_turn(self) -> None:
+        for begin, node in ((7, self.active_node), (13, 1 - self.active_node)):
+            self.run_to(begin)
+            self.chain.faults(node, **STOPPED)
+            self.run_to(begin + 2)
+            self.chain.faults(node)
+        self.run_to(2 * INTERVAL - 1)
+        self.chain.faults(self.active_node, **FROZEN)
+        self.assert_proposed(2 * INTERVAL)
+
+    def test_a_standby_that_has_just_recovered_proposes_a_refused_block(self) -> None:
+        self.chain.faults(1 - self.active_node, **STOPPED)
+        self.run_to(INTERVAL - 1.2)
+        self.chain.faults(1 - self.active_node)
+        self.run_to(INTERVAL - 0.95)
+        self.chain.faults(self.active_node, **STOPPED)
+        self.assert_proposed(INTERVAL)
+
+    def test_a_command_moves_no_duty_to_an_offline_execution_client(self) -> None:
+        self.chain.faults(1 - self.active_node, el_offline=True)
+        self.run_to(INTERVAL - 1)
+        code, output = self.secondary.command("failback") if self.active is self.secondary else self.primary.command("failover")
+        self.assertEqual((code, self.count_moves()), (1, 0), output)
+        self.assertIn("would miss blocks", output)
 
     def test_a_slow_block_or_one_error_moves_no_duty(self) -> None:
         self.chain.faults(self.active_node, path_latency_ms={"validator/blocks": 2500})

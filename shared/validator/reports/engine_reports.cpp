@@ -128,12 +128,13 @@ HealthCheck EngineReports::check_cluster(std::optional<WallTime> own_wait) const
     return check;
 }
 
-// A standby requests no blocks, so it cannot see a repair.
+// A standby requests no blocks, so it cannot see a repair. An instance that took over for the block, and was refused too, shows
+// that the fault is not the standby's alone.
 std::optional<HealthCheck> EngineReports::check_refused_block() const {
     const std::optional<duties::RefusedBlock>& refused = parts_.duties.proposal().refused();
     if (!refused || refused->slot <= last_node_fault_ || sources_.node != nullptr) return std::nullopt;
     const bool is_recent = current_epoch() <= parts_.nodes.spec().epoch_of(refused->slot) + kRefusalShownEpochs;
-    if (!is_recent || sources_.on_duty()) return std::nullopt;
+    if (!is_recent || last_slot_off_duty_ < refused->slot) return std::nullopt;
     return HealthCheck{.id = Check::kProposals,
                        .detail = "slot " + to_string(refused->slot) + ": " + refused->why,
                        .extent = Extent::kPartial,
@@ -150,8 +151,10 @@ std::vector<HealthCheck> EngineReports::checks() const {
     if (std::ranges::any_of(all, shows_node_fault)) last_node_fault_ = slot;
     const OutcomeChecks::Now now{slot, sources_.on_duty(), sources_.heads.head_slot(), preview_.expected(), last_node_fault_};
     std::ranges::move(outcomes_.all(now, sources_.safety.inclusion().window()), std::back_inserter(all));
-    if (std::optional<HealthCheck> refusal = check_refused_block())
-        *std::ranges::find(all, Check::kProposals, &HealthCheck::id) = std::move(*refusal);
+    if (!now.on_duty) last_slot_off_duty_ = slot;
+    HealthCheck& proposals = *std::ranges::find(all, Check::kProposals, &HealthCheck::id);
+    if (std::optional<HealthCheck> refusal = check_refused_block(); refusal && (proposals.ok || !now.on_duty))
+        proposals = std::move(*refusal);
     // The doppelganger wait is no fault, but an operator must learn that an instance on duty does not attest.
     const auto waits = [&](const auto& watched) {
         const bool late = watched.second < current_epoch() || sources_.safety.doppelganger().cannot_check();

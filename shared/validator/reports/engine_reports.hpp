@@ -64,7 +64,8 @@ private:
     PreviewWatch preview_;
     PublicationProbe probe_;
     mutable DutyKeys duty_keys_{parts_.validators};  // progress() updates its seats
-    mutable std::optional<Slot> last_node_fault_;    // checks() updates it
+    mutable std::optional<Slot> last_node_fault_;    // checks() updates these two
+    mutable std::optional<Slot> last_slot_off_duty_;
     std::optional<duties::SlotReport> last_report_;
     std::deque<duties::SlotReport> recent_;
     std::deque<duties::DutyReport> recent_duties_;

@@ -99,6 +99,26 @@ TEST_P(EitherRole, ARefusedBlockStaysIfTheStandbyLacksKeys) {
     EXPECT_EQ(moves, 0);
 }
 
+TEST_P(EitherRole, AnExecutionFaultMovesDutyEveryTime) {
+    for (int fault = 1; fault <= 4; ++fault) {
+        Instance& holder = first.on_duty() ? first : second;
+        holder.failing.insert(Check::kExecutionClients);
+        pass_slots(1);
+        EXPECT_FALSE(holder.on_duty());
+        holder.failing.clear();
+        pass_slots(2);
+        EXPECT_EQ(moves, fault);
+    }
+}
+
+TEST_P(EitherRole, AnExecutionFaultStaysIfTheStandbyLacksKeys) {
+    standby.state.signable_keys = 5;
+    pass_slots(2);
+    active.failing.insert(Check::kExecutionClients);
+    pass_slots(2);
+    EXPECT_EQ(moves, 0);
+}
+
 TEST_P(EitherRole, StuckNodeLosesDutyAtTheThirdBlock) {
     active.block_every = 0;
     EXPECT_EQ(slots_until_move(), 3);
