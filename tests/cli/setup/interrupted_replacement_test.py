@@ -146,7 +146,8 @@ class ReplacementTest(InterruptionTest):
             self.assertEqual({key: one["fee_recipient"] for key, one in self.enabled(name).items()}, dict.fromkeys(self.signers, self.fee_recipient))
             self.assertRegex(self.machines[name].holdfast("set"), rf"(?im)^\W*external.monitoring\W+{self.monitoring}")
         # It succeeds only if the other instance confirms it.
-        self.machines[self.lost if self.lost in BOTH else "secondary"].holdfast("set", "--gas-limit", 50_000_000 + next(self.numbers))
+        self.machines[self.lost if self.lost in BOTH else "secondary"].holdfast(
+            "set", "--gas-limit", 50_000_000 + next(self.numbers), "--gas-limit-source", "configured")
         for machine in self.machines.values():
             self.assertNotIn("unfinished", machine.check(code=None))
         self.assertEqual(self.chain.score()["slashable"], [])
