@@ -41,7 +41,8 @@ public:
 
         [[nodiscard]] std::vector<validator::HealthCheck> checks() const override {
             std::vector<validator::HealthCheck> all{{Check::kInclusion, !(loses_on_duty && on_duty()), "scripted"}};
-            for (const Check id : {Check::kBeaconNodes, Check::kHeadEvents, Check::kClock, Check::kCheckpoints})
+            for (const Check id :
+                 {Check::kBeaconNodes, Check::kHeadEvents, Check::kClock, Check::kCheckpoints, Check::kExecutionClients})
                 all.push_back({id, !failing.contains(id), "scripted"});
             return all;
         }
