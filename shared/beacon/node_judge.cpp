@@ -211,20 +211,21 @@ bool NodeJudge::threshold_shares_head(std::size_t node) const {
     const std::uint64_t apart = lag_max(nodes_[node]);
     const auto shares = [&](const Node& other) {
         const bool near = other.sync.head_slot <= head + apart && head <= other.sync.head_slot + apart;
-        return believed(other) && near;
+        return believed(other) && !other.sync.el_offline && near;
     };
     return static_cast<std::size_t>(std::ranges::count_if(nodes_, shares)) >= threshold_;
 }
 
+// A node whose execution client is offline has a known reason to lag.
 bool NodeJudge::withstands_minority(std::size_t node) const {
     const Node& it = nodes_[node];
-    if (ahead_of(node).size() >= threshold_) return false;
+    if (it.sync.el_offline || ahead_of(node).size() >= threshold_) return false;
     return threshold_shares_head(node) || it.conflicting_head == it.sync.head_slot;
 }
 
 std::optional<std::size_t> NodeJudge::leader_to_compare(std::size_t node) const {
     const Node& it = nodes_[node];
-    if (!believed(it) || threshold_shares_head(node)) return std::nullopt;
+    if (!believed(it) || it.sync.el_offline || threshold_shares_head(node)) return std::nullopt;
     const std::vector<std::size_t> ahead = ahead_of(node);
     if (ahead.empty() || ahead.size() >= threshold_) return std::nullopt;
     return ahead.front();
@@ -239,11 +240,12 @@ std::string NodeJudge::lag_of(std::size_t node, Slot now) const {
         return "its head is at slot " + to_string(sync.head_slot) + ", but the local clock is at slot " + to_string(now);
     }
     const auto best = credible ? credible : best_head(node, std::nullopt);
+    const std::uint64_t allowed = sync.el_offline ? 0 : lag_max(nodes_[node]);
     // With a clock that is behind every head, none is credible and the best decides.
-    if (best && *best > sync.head_slot + lag_max(nodes_[node]) && !(credible && withstands_minority(node))) {
+    if (best && *best > sync.head_slot + allowed && !(credible && withstands_minority(node))) {
         return "its head is at slot " + to_string(sync.head_slot) + ", but another node is at slot " + to_string(*best);
     }
-    const bool stands_still = now > nodes_[node].head_since + 1;
+    const bool stands_still = now > nodes_[node].head_since + 1 && !sync.el_offline;
     const bool late = now > sync.head_slot + (stands_still ? limits_.sparse_slots_max : limits_.syncing_slots_max);
     if (sync.is_syncing && late && !somebody_vouches(sync.head_slot)) {
         return "it is syncing: its head is at slot " + to_string(sync.head_slot) + ", and the current slot is " +
@@ -281,7 +283,11 @@ void NodeJudge::judge(Node& node) {
         return set(Fitness::kOptimistic, "its execution client has not verified its head");
     }
     const std::size_t enough = node.fitness == Fitness::kFit ? 2 : 1;
-    if (node.lagging_polls >= enough) return set(Fitness::kBehind, node.lag);
+    if (node.lagging_polls >= enough) {
+        const bool by_execution = node.sync.el_offline;
+        return set(by_execution ? Fitness::kOptimistic : Fitness::kBehind,
+                   by_execution ? "its execution client is offline and " + node.lag : node.lag);
+    }
     set(Fitness::kFit, "head at slot " + to_string(node.sync.head_slot) + (node.slow ? ", slow to respond" : "") +
                            (node.sync.is_optimistic ? ", being verified" : ""));
 }

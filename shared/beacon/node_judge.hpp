@@ -7,8 +7,8 @@
 //                compared again before it is used: another node may have taken its address
 //   failing      its last poll got an error, or `failures_max` uses in a row failed: until its next good poll
 //   optimistic   says so, and ExecutionReports confirms the fault. Some clients are optimistic during every block import. Such
-//                a node stays fit, but is not usable until a poll or a head event shows a verified head. An offline execution
-//                client alone leaves a node fit: it can still attest
+//                a node stays fit, but is not usable until a poll or a head event shows a verified head. Also a node whose
+//                execution client is offline, if its head is not the best: it must not outvote a healthy one
 //   behind       head more than `behind_slots_max` below the best head of the others, at two polls in a row (a block that came
 //                after empty slots is not everywhere at once); one that was out is fit again only one slot below it. Where
 //                every node says that it is syncing, none can vouch for the others: then more than `syncing_slots_max` behind

@@ -126,7 +126,7 @@ TEST_F(NodeJudgeTest, OneNodeOnALongerBranchDoesNotExcludeAThresholdThatAgrees) 
     EXPECT_EQ(judge.fitness(0), Fitness::kBehind) << "now it is the single stuck node";
 }
 
-TEST_F(NodeJudgeTest, AThresholdWithoutExecutionClientsCanStillAttest) {
+TEST_F(NodeJudgeTest, NodesWithoutAnExecutionClientAreNoThreshold) {
     judge.set_threshold(2);
     start(100, 100, 100);
     now = Slot{110};
@@ -135,7 +135,7 @@ TEST_F(NodeJudgeTest, AThresholdWithoutExecutionClientsCanStillAttest) {
     status.el_offline = true;
     poll_twice(0, status);
     poll_twice(1, status);
-    EXPECT_EQ(judge.fit_count(), 3U);
+    EXPECT_EQ(judge.fit_nodes(), std::vector<std::size_t>{2});
 }
 
 TEST_F(NodeJudgeTest, SyncingAtTheTopIsFit) {
@@ -209,6 +209,18 @@ TEST_F(NodeJudgeTest, OptimisticIsLeftOutAndItsHeadIsNoMeasure) {
     EXPECT_EQ(judge.fitness(1), Fitness::kFit);
     poll(0, at(100));
     EXPECT_EQ(judge.fitness(0), Fitness::kFit);
+}
+
+TEST_F(NodeJudgeTest, AnOfflineExecutionNodeCountsOnlyIfTheHeadLags) {
+    start(100, 100, 100);
+    SyncStatus status = at(100);
+    status.el_offline = true;
+    poll_twice(0, status);
+    EXPECT_EQ(judge.fitness(0), Fitness::kFit);
+    now = Slot{101};
+    poll(1, at(101));
+    poll_twice(0, status);
+    EXPECT_EQ(judge.fitness(0), Fitness::kOptimistic);
 }
 
 TEST_F(NodeJudgeTest, AnOfflineExecutionClientIsBelieved_AndLeavesTheNodeInUse) {
