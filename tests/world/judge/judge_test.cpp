@@ -277,6 +277,9 @@ TEST_F(JudgeTest, Block_MustPayItsKeysRecipientThroughItsBuilder) {
     recording.blocks[0].from_builder = true;
     EXPECT_EQ(verdict(""), "paid: unwanted builder");
     act(Act::Kind::kFeeRecipient, 38, 0, {1}, 210);
+    EXPECT_EQ(verdict("builder=1 gloas=0"), "paid: wrong fee recipient");
+    EXPECT_EQ(verdict("builder=1"), "") << "on Gloas, the preferences were published before the change";
+    act(Act::Kind::kFeeRecipient, 30, 0, {1}, 220);
     EXPECT_EQ(verdict("builder=1"), "paid: wrong fee recipient");
 }
 
