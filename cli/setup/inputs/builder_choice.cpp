@@ -71,7 +71,7 @@ std::string describe_builders(const BuilderChoice& choice, const std::string& ex
     const bool has_forked = gloas && *gloas <= now;
     const std::string name = has_forked ? "Builders" : "MEV-Boost";
     if (!choice.enabled) return name + ": off" + exceptions + "; --builder turns " + (has_forked ? "them" : "it") + " on\n";
-    const std::string state = name + ": on" + exceptions + "\n";
+    std::string state = name + ": on" + exceptions + "\n";
     if (!gloas && choice.urls.empty()) return state;
     std::string urls;
     for (const std::string& url : choice.urls) urls += (urls.empty() ? "" : ", ") + (url == "none" ? url : net::redact(url));
