@@ -23,7 +23,10 @@ constexpr std::uint64_t kLowParticipation = 45;
 constexpr std::uint64_t kFirstEpochWithoutFinality = 3;
 
 // One in 18 delays below this makes a usual block arrive after the attestation deadline.
-constexpr std::uint64_t kJitterMs = (4000 - kUsualBlockMs) * 18 / 17;
+std::uint64_t jitter_ms(const Scenario& scenario) {
+    const std::uint64_t deadline = scenario.is_gloas(scenario.first_slot()) ? 3000 : 4000;
+    return (deadline - kUsualBlockMs) * 18 / 17;
+}
 
 // With Scenario::irregular, 2 % of the blocks are missed, 2 % are late, and another 1 % are late and then orphaned.
 enum class Irregularity : std::uint8_t { kNone, kMissed, kLate, kOrphaned };
@@ -152,7 +155,7 @@ sim::Faults ChainFaults::faults_of(std::size_t node) const {
         data->second -= std::min(data->second, faults.latency_ms);
     }
     faults.latency_max_ms = faults.latency_ms + 20;
-    faults.lag_max_ms = faults.lag_ms + (world_.scenario.jitter != 0 ? kJitterMs : 460);
+    faults.lag_max_ms = faults.lag_ms + (world_.scenario.jitter != 0 ? jitter_ms(world_.scenario) : 460);
     return faults;
 }
 
@@ -306,7 +309,9 @@ bool ChainFaults::plan_division(std::uint64_t slot, bool proposed) {
 Time ChainFaults::plan(std::uint64_t slot) {
     if (slot == kFirstEpochWithoutFinality * world_.scenario.epoch_slots() && world_.scenario.finality == 0) apply_branches();
     const std::uint64_t percentile = mix(world_.scenario.seed + 1, slot) % 100;
-    std::uint64_t ms = percentile < 89 ? 2300 : 3100;
+    // A usual block arrives before attestations are due, which is a second earlier from Gloas on.
+    const std::uint64_t latest = world_.scenario.is_gloas(slot) ? 2400 : 3100;
+    std::uint64_t ms = percentile < 89 ? 2300 : latest;
     if (percentile < 67 || world_.scenario.jitter != 0) ms = kUsualBlockMs;
     if (irregularity(world_.scenario, slot) >= Irregularity::kLate) ms = 4000 + 40 * percentile;
     if (const Fault* late = world_.scenario.find(kLateBlocks, start_of(slot), start_of(slot))) ms = late->amount;
