@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "shared/distributed/partial_signatures/aggregator.hpp"
+#include "distributed/partial_signatures/aggregator.hpp"
 #include "shared/ethereum/interop_keys.hpp"
 
 namespace holdfast::distributed {

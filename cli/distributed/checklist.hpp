@@ -4,7 +4,7 @@
 #include <cstddef>
 
 #include "cli/screen.hpp"
-#include "shared/distributed/lock/lock_check.hpp"
+#include "distributed/lock/lock_check.hpp"
 
 namespace holdfast::cli {
 

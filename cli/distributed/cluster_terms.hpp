@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "cli/screen.hpp"
+#include "distributed/lock/new_lock.hpp"
 #include "shared/base/config.hpp"
-#include "shared/distributed/lock/new_lock.hpp"
 
 namespace holdfast::cli {
 

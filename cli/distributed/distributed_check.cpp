@@ -8,12 +8,12 @@
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/node_check.hpp"
 #include "cli/new_address.hpp"
+#include "distributed/dkg/added_validators.hpp"
+#include "distributed/dkg/node_files.hpp"
+#include "distributed/lock/node_folder.hpp"
+#include "distributed/p2p/http_transport.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
-#include "shared/distributed/dkg/added_validators.hpp"
-#include "shared/distributed/dkg/node_files.hpp"
-#include "shared/distributed/lock/node_folder.hpp"
-#include "shared/distributed/p2p/http_transport.hpp"
 
 namespace holdfast::cli {
 

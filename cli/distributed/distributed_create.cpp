@@ -12,15 +12,15 @@
 #include "cli/keys/installed_keys.hpp"
 #include "cli/keys/key_choice.hpp"
 #include "cli/shell_word.hpp"
+#include "distributed/dkg/added_validators.hpp"
+#include "distributed/lock/node_folder.hpp"
+#include "distributed/operations/registration_store.hpp"
+#include "distributed/partial_signatures/share_keys.hpp"
+#include "distributed/reshare/past_shares.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
-#include "shared/distributed/dkg/added_validators.hpp"
-#include "shared/distributed/lock/node_folder.hpp"
-#include "shared/distributed/operations/registration_store.hpp"
-#include "shared/distributed/partial_signatures/share_keys.hpp"
-#include "shared/distributed/reshare/past_shares.hpp"
 
 namespace holdfast::cli {
 

@@ -11,10 +11,10 @@
 #include "cli/new_address.hpp"
 #include "cli/prompter.hpp"
 #include "cli/text_table.hpp"
+#include "distributed/lock/deposit_file.hpp"
+#include "distributed/partial_signatures/share_keys.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
-#include "shared/distributed/lock/deposit_file.hpp"
-#include "shared/distributed/partial_signatures/share_keys.hpp"
 #include "shared/duties/proposal/signed_ahead.hpp"
 #include "shared/ethereum/address.hpp"
 

@@ -10,9 +10,9 @@
 #include "cli/exits/exit_output.hpp"
 #include "cli/exits/exit_signing.hpp"
 #include "cli/text_table.hpp"
+#include "distributed/dkg/added_validators.hpp"
+#include "distributed/partial_signatures/share_keys.hpp"
 #include "shared/base/program.hpp"
-#include "shared/distributed/dkg/added_validators.hpp"
-#include "shared/distributed/partial_signatures/share_keys.hpp"
 #include "shared/ethereum/voluntary_exit.hpp"
 
 namespace holdfast::cli {

@@ -8,11 +8,11 @@
 #include "cli/distributed/node_link.hpp"
 #include "cli/distributed/participant.hpp"
 #include "cli/shell_word.hpp"
+#include "distributed/lock/node_folder.hpp"
+#include "distributed/p2p/listen_file.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
-#include "shared/distributed/lock/node_folder.hpp"
-#include "shared/distributed/p2p/listen_file.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::cli {

@@ -7,12 +7,12 @@
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/partial_signing.hpp"
 #include "cli/shell_word.hpp"
+#include "distributed/dkg/added_validators.hpp"
+#include "distributed/dkg/ceremony.hpp"
+#include "distributed/lock/enr.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
-#include "shared/distributed/dkg/added_validators.hpp"
-#include "shared/distributed/dkg/ceremony.hpp"
-#include "shared/distributed/lock/enr.hpp"
 
 namespace holdfast::cli {
 

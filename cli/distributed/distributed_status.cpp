@@ -7,10 +7,10 @@
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/node_requests.hpp"
 #include "cli/screen.hpp"
+#include "distributed/dkg/added_validators.hpp"
+#include "distributed/p2p/http_transport.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
-#include "shared/distributed/dkg/added_validators.hpp"
-#include "shared/distributed/p2p/http_transport.hpp"
 
 namespace holdfast::cli {
 

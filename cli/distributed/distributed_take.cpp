@@ -5,12 +5,12 @@
 #include "cli/distributed/partial_signing.hpp"
 #include "cli/prompter.hpp"
 #include "cli/shell_word.hpp"
+#include "distributed/operations/registration_store.hpp"
+#include "distributed/reshare/past_shares.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
-#include "shared/distributed/operations/registration_store.hpp"
-#include "shared/distributed/reshare/past_shares.hpp"
 #include "shared/protection/interchange.hpp"
 
 namespace holdfast::cli {

@@ -9,11 +9,11 @@
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/node_requests.hpp"
 #include "cli/request_loop.hpp"
+#include "distributed/dkg/added_validators.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/base/text.hpp"
-#include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::cli {

@@ -8,14 +8,14 @@
 #include "cli/command.hpp"
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/shell_word.hpp"
+#include "distributed/dkg/added_validators.hpp"
+#include "distributed/dkg/dkg_transport.hpp"
+#include "distributed/dkg/node_files.hpp"
+#include "distributed/reshare/past_shares.hpp"
 #include "shared/base/event_loop.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/task_group.hpp"
-#include "shared/distributed/dkg/added_validators.hpp"
-#include "shared/distributed/dkg/dkg_transport.hpp"
-#include "shared/distributed/dkg/node_files.hpp"
-#include "shared/distributed/reshare/past_shares.hpp"
 
 namespace holdfast::cli {
 

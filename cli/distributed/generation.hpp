@@ -4,9 +4,9 @@
 #include <cstddef>
 #include <filesystem>
 
+#include "distributed/dkg/ceremony.hpp"
+#include "distributed/dkg/message_folder.hpp"
 #include "shared/base/result.hpp"
-#include "shared/distributed/dkg/ceremony.hpp"
-#include "shared/distributed/dkg/message_folder.hpp"
 
 namespace holdfast::cli {
 

@@ -11,12 +11,12 @@
 #include "cli/protection/halts.hpp"
 #include "cli/protection/history.hpp"
 #include "cli/protection/recorded_history.hpp"
+#include "distributed/operations/registration_store.hpp"
+#include "distributed/reshare/history_transfer.hpp"
+#include "distributed/reshare/past_shares.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
-#include "shared/distributed/operations/registration_store.hpp"
-#include "shared/distributed/reshare/history_transfer.hpp"
-#include "shared/distributed/reshare/past_shares.hpp"
 
 namespace holdfast::cli {
 

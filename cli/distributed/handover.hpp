@@ -7,7 +7,7 @@
 
 #include "cli/connection.hpp"
 #include "cli/outcome.hpp"
-#include "shared/distributed/lock/node_folder.hpp"
+#include "distributed/lock/node_folder.hpp"
 
 namespace holdfast::cli {
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "shared/distributed/lock/lock_check.hpp"
+#include "distributed/lock/lock_check.hpp"
 
 namespace holdfast::cli {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "distributed/p2p/nodes_file.hpp"
 #include "shared/base/result.hpp"
 #include "shared/base/time.hpp"
-#include "shared/distributed/p2p/nodes_file.hpp"
 #include "shared/ethereum/secret_key.hpp"
 
 namespace holdfast::cli {

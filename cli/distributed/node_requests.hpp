@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "shared/distributed/operations/test_signatures.hpp"
-#include "shared/distributed/p2p/http_transport.hpp"
+#include "distributed/operations/test_signatures.hpp"
+#include "distributed/p2p/http_transport.hpp"
 
 namespace holdfast::cli {
 

@@ -4,10 +4,10 @@
 #include <set>
 
 #include "cli/exits/exit_output.hpp"
+#include "distributed/dkg/added_validators.hpp"
+#include "distributed/lock/lock_check.hpp"
+#include "distributed/partial_signatures/share_keys.hpp"
 #include "shared/base/output.hpp"
-#include "shared/distributed/dkg/added_validators.hpp"
-#include "shared/distributed/lock/lock_check.hpp"
-#include "shared/distributed/partial_signatures/share_keys.hpp"
 
 namespace holdfast::cli {
 

@@ -11,9 +11,9 @@
 
 #include "cli/command.hpp"
 #include "cli/keys/key_choice.hpp"
+#include "distributed/lock/node_folder.hpp"
+#include "distributed/operations/combination.hpp"
 #include "shared/base/file.hpp"
-#include "shared/distributed/lock/node_folder.hpp"
-#include "shared/distributed/operations/combination.hpp"
 
 namespace holdfast::cli {
 

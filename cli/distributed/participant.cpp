@@ -2,11 +2,11 @@
 
 #include <openssl/crypto.h>
 
+#include "distributed/dkg/node_files.hpp"
+#include "distributed/lock/enr.hpp"
+#include "distributed/lock/node_folder.hpp"
+#include "distributed/p2p/http_transport.hpp"
 #include "shared/base/file.hpp"
-#include "shared/distributed/dkg/node_files.hpp"
-#include "shared/distributed/lock/enr.hpp"
-#include "shared/distributed/lock/node_folder.hpp"
-#include "shared/distributed/p2p/http_transport.hpp"
 #include "shared/ethereum/threshold.hpp"
 
 namespace holdfast::cli {

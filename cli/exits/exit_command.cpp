@@ -13,8 +13,8 @@
 #include "cli/keys/installed_keys.hpp"
 #include "cli/shell_word.hpp"
 #include "cli/text_table.hpp"
+#include "distributed/operations/lock_lookup.hpp"
 #include "shared/base/program.hpp"
-#include "shared/distributed/operations/lock_lookup.hpp"
 #include "shared/ethereum/voluntary_exit.hpp"
 
 namespace holdfast::cli {

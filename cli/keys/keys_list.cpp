@@ -5,13 +5,13 @@
 #include "cli/keys/installed_keys.hpp"
 #include "cli/keys/keys_commands.hpp"
 #include "cli/text_table.hpp"
+#include "distributed/duties/cluster_validators.hpp"
+#include "distributed/operations/lock_lookup.hpp"
+#include "distributed/operations/registration_store.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
-#include "shared/distributed/duties/cluster_validators.hpp"
-#include "shared/distributed/operations/lock_lookup.hpp"
-#include "shared/distributed/operations/registration_store.hpp"
 #include "shared/duties/registry/registry_json.hpp"
 
 namespace holdfast::cli {

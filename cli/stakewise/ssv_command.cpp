@@ -11,7 +11,7 @@
 #include "shared/base/progress.hpp"
 #include "shared/ethereum/address.hpp"
 #include "shared/net/url.hpp"
-#include "shared/stakewise/ssv_events.hpp"
+#include "stakewise/common/ssv_events.hpp"
 
 namespace holdfast::cli {
 

@@ -8,12 +8,12 @@
 #include <string_view>
 #include <system_error>
 
+#include "distributed/lock/node_folder.hpp"
 #include "healthcheck/drift.hpp"
 #include "instance/config/data_dir_check.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/types.hpp"
-#include "shared/distributed/lock/node_folder.hpp"
 #include "shared/net/endpoint.hpp"
 #include "shared/net/url.hpp"
 #include "shared/protection/admin/own_files.hpp"

@@ -5,10 +5,10 @@
 #include <span>
 #include <utility>
 
+#include "distributed/duties/cluster_validators.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
-#include "shared/distributed/duties/cluster_validators.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/net/url.hpp"

@@ -9,13 +9,13 @@
 #include <string>
 #include <vector>
 
+#include "distributed/lock/node_folder.hpp"
+#include "distributed/operations/registration_store.hpp"
+#include "distributed/p2p/http_transport.hpp"
 #include "instance/config/overridden_edits.hpp"
 #include "instance/config/settings.hpp"
 #include "shared/base/log_throttle.hpp"
 #include "shared/base/worker_pool.hpp"
-#include "shared/distributed/lock/node_folder.hpp"
-#include "shared/distributed/operations/registration_store.hpp"
-#include "shared/distributed/p2p/http_transport.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/validator/health.hpp"

@@ -3,11 +3,11 @@
 #include <filesystem>
 #include <utility>
 
+#include "distributed/lock/operator_signatures.hpp"
+#include "distributed/reshare/past_shares.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
-#include "shared/distributed/lock/operator_signatures.hpp"
-#include "shared/distributed/reshare/past_shares.hpp"
 #include "shared/ethereum/hash.hpp"
 
 namespace holdfast::instance {

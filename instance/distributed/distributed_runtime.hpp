@@ -8,6 +8,11 @@
 #include <string>
 #include <vector>
 
+#include "distributed/lock/node_folder.hpp"
+#include "distributed/node.hpp"
+#include "distributed/p2p/http_transport.hpp"
+#include "distributed/partial_signatures/share_quorum.hpp"
+#include "distributed/partial_signatures/threshold_signer.hpp"
 #include "instance/config/settings.hpp"
 #include "instance/distributed/share_history.hpp"
 #include "instance/distributed/share_watch.hpp"
@@ -16,11 +21,6 @@
 #include "shared/base/metrics.hpp"
 #include "shared/base/random.hpp"
 #include "shared/base/worker_pool.hpp"
-#include "shared/distributed/lock/node_folder.hpp"
-#include "shared/distributed/node.hpp"
-#include "shared/distributed/p2p/http_transport.hpp"
-#include "shared/distributed/partial_signatures/share_quorum.hpp"
-#include "shared/distributed/partial_signatures/threshold_signer.hpp"
 #include "shared/ethereum/chain_spec.hpp"
 #include "shared/validator/engine.hpp"
 

@@ -6,9 +6,9 @@
 #include <unordered_map>
 #include <utility>
 
+#include "distributed/reshare/history_transfer.hpp"
 #include "shared/base/json_reader.hpp"
 #include "shared/base/log.hpp"
-#include "shared/distributed/reshare/history_transfer.hpp"
 #include "shared/protection/messages.hpp"
 #include "shared/validator/validator_set.hpp"
 

@@ -8,12 +8,12 @@
 #include <string_view>
 #include <vector>
 
+#include "distributed/partial_signatures/share_keys.hpp"
 #include "shared/base/result.hpp"
 #include "shared/base/task.hpp"
 #include "shared/base/time.hpp"
 #include "shared/base/types.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
-#include "shared/distributed/partial_signatures/share_keys.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/protection/admin/admin_client.hpp"
 #include "shared/protection/cluster.hpp"

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "distributed/dkg/added_validators.hpp"
+#include "distributed/reshare/past_shares.hpp"
 #include "shared/base/log.hpp"
-#include "shared/distributed/dkg/added_validators.hpp"
-#include "shared/distributed/reshare/past_shares.hpp"
 #include "shared/protection/admin/import_check.hpp"
 
 namespace holdfast::instance {

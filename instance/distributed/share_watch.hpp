@@ -5,10 +5,10 @@
 #include <optional>
 #include <vector>
 
+#include "distributed/lock/node_folder.hpp"
+#include "distributed/readiness.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
-#include "shared/distributed/lock/node_folder.hpp"
-#include "shared/distributed/readiness.hpp"
 #include "shared/protection/cluster.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/validator/validator_set.hpp"

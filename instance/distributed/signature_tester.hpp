@@ -7,12 +7,12 @@
 #include <set>
 #include <vector>
 
+#include "distributed/operations/test_signatures.hpp"
+#include "distributed/partial_signatures/share_keys.hpp"
+#include "distributed/peer_messages.hpp"
+#include "distributed/transport.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/base/task_group.hpp"
-#include "shared/distributed/operations/test_signatures.hpp"
-#include "shared/distributed/partial_signatures/share_keys.hpp"
-#include "shared/distributed/peer_messages.hpp"
-#include "shared/distributed/transport.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/signing/door.hpp"
 

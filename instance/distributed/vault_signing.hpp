@@ -12,7 +12,7 @@
 #include "shared/base/task_group.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
-#include "shared/stakewise/relayer_task.hpp"
+#include "stakewise/common/relayer_task.hpp"
 
 namespace holdfast::instance {
 

@@ -1,6 +1,7 @@
 // What an instance says of itself, put together from its parts.
 #pragma once
 
+#include "distributed/node.hpp"
 #include "healthcheck/clean_shutdowns.hpp"
 #include "healthcheck/document.hpp"
 #include "healthcheck/slot_history.hpp"
@@ -10,7 +11,6 @@
 #include "instance/monitoring/ha_metrics.hpp"
 #include "instance/monitoring/upcoming_duties.hpp"
 #include "instance/notify/events.hpp"
-#include "shared/distributed/node.hpp"
 #include "shared/signing/remote/signer_state.hpp"
 
 namespace holdfast::instance {

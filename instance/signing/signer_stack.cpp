@@ -2,12 +2,12 @@
 
 #include <utility>
 
+#include "distributed/partial_signatures/charon_signer.hpp"
 #include "instance/distributed/distributed_runtime.hpp"
 #include "instance/monitoring/measured.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/base/text.hpp"
-#include "shared/distributed/partial_signatures/charon_signer.hpp"
 #include "shared/signing/guarded_signer.hpp"
 #include "shared/signing/keystore_progress.hpp"
 

@@ -3,6 +3,7 @@
 #include <functional>
 #include <utility>
 
+#include "distributed/duties/shared_block.hpp"
 #include "instance/validator_api/client_api.hpp"
 #include "instance/validator_api/handler_support.hpp"
 #include "instance/validator_api/json_body.hpp"
@@ -10,7 +11,6 @@
 #include "shared/base/json_writer.hpp"
 #include "shared/beacon/messages/proposers.hpp"
 #include "shared/beacon/ssz_json.hpp"
-#include "shared/distributed/duties/shared_block.hpp"
 #include "shared/duties/proposal/block_choice.hpp"
 #include "shared/duties/proposal/signed_block.hpp"
 #include "shared/ethereum/signing_root.hpp"

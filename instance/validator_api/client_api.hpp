@@ -13,12 +13,12 @@
 #include <unordered_map>
 #include <vector>
 
+#include "distributed/partial_signatures/share_keys.hpp"
+#include "distributed/qbft/consensus.hpp"
 #include "instance/validator_api/delegating_signer.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/beacon/messages/blocks_types.hpp"
 #include "shared/beacon/messages/proposers.hpp"
-#include "shared/distributed/partial_signatures/share_keys.hpp"
-#include "shared/distributed/qbft/consensus.hpp"
 #include "shared/net/endpoint.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/net/http_server.hpp"

@@ -9,7 +9,8 @@ from collections.abc import Iterator
 from .pages import ROOT, GenerationError, capitalize, escape
 
 PAGE = ROOT / "docs/reference/metrics.md"
-SOURCE_DIRECTORIES = ["cli", "extras", "healthcheck", "instance", "primary", "protector", "secondary", "shared"]
+SOURCE_DIRECTORIES = ["cli", "distributed", "healthcheck", "instance", "primary", "protector", "secondary", "shared", "signer",
+                      "stakewise"]
 CERTIFICATES = "shared/net/certificate_watch.cpp"
 
 
@@ -29,12 +30,12 @@ SECTIONS = [
     Section(INSTANCE, "Remote signers", ("instance/signing/",)),
     Section(INSTANCE, "Protectors", ("shared/validator/metrics/protector_metrics.cpp",)),
     Section(INSTANCE, "Failover and health", ("instance/monitoring/ha_metrics.cpp",)),
-    Section(INSTANCE, "Distributed validators", ("shared/distributed/",)),
+    Section(INSTANCE, "Distributed validators", ("distributed/",)),
     Section(INSTANCE, "Process", ("instance/monitoring/process_metrics.cpp", "instance/notify/"), ("holdfast",)),
     Section("holdfast-protector", "", ("protector/",), ("holdfast_protector",)),
-    Section("holdfast-signer", "", ("extras/signer/",), ("holdfast_signer", "holdfast_signer_server")),
-    Section("holdfast-relayer", "", ("extras/stakewise/relayer/",), ("holdfast_relayer",)),
-    Section("holdfast-sidecar", "", ("extras/stakewise/sidecar/", "shared/stakewise/")),
+    Section("holdfast-signer", "", ("signer/",), ("holdfast_signer", "holdfast_signer_server")),
+    Section("holdfast-relayer", "", ("stakewise/relayer/",), ("holdfast_relayer",)),
+    Section("holdfast-sidecar", "", ("stakewise/sidecar/", "stakewise/common/")),
 ]
 
 

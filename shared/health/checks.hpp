@@ -7,7 +7,7 @@
 #include <span>
 #include <string_view>
 
-#include "shared/distributed/readiness.hpp"
+#include "distributed/readiness.hpp"
 
 namespace holdfast::health {
 

@@ -5,12 +5,12 @@
 #include <string_view>
 #include <utility>
 
+#include "distributed/node.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/base/tick.hpp"
-#include "shared/distributed/node.hpp"
 #include "shared/validator/split/split_watch.hpp"
 
 namespace holdfast::validator {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "distributed/duties/cluster_agreement.hpp"
+#include "distributed/node.hpp"
 #include "shared/base/log.hpp"
-#include "shared/distributed/duties/cluster_agreement.hpp"
-#include "shared/distributed/node.hpp"
 #include "shared/ethereum/signing_root.hpp"
 
 namespace holdfast::validator {

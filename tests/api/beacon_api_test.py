@@ -297,7 +297,7 @@ class BeaconApi(unittest.TestCase):
         """A path that appears in the sources, in whatever program of ours, must be asked for here; but for those that we answer."""
         asked = {request.path for server, _ in self.runs.values() for request in server.requests}
         found = set()
-        for folder in ("shared", "instance", "primary", "secondary", "healthcheck", "protector", "cli"):
+        for folder in ("shared", "distributed", "stakewise/common", "instance", "primary", "secondary", "healthcheck", "protector", "cli"):
             for file in glob.glob(os.path.join(ROOT, folder, "**", "*.[ch]pp"), recursive=True):
                 if "/keymanager/" in file or "/validator_api/" in file:
                     continue

@@ -6,7 +6,8 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "docs/develop/audit.md").read_text(encoding="utf-8")
-PRODUCT = ("cli", "extras", "healthcheck", "instance", "primary", "protector", "secondary", "shared")
+PRODUCT = ("cli", "distributed", "healthcheck", "instance", "primary", "protector", "secondary", "shared", "signer", "simulator",
+           "stakewise")
 # A file that matches issues an approval, reads the approved message, or applies a rule of the quorum.
 SLASHABLE = re.compile(r"\bApprovalIssuer\b|\bapproval\.(?:signing_root|object)\(|#include \"shared/protection/rules\.hpp")
 # Without their rules, attestations are lost or keys are locked out, but nothing slashable is signed.

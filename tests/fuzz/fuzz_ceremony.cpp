@@ -1,8 +1,8 @@
 // DKG packets re-encode to the same bytes, and every accepted ceremony plan can be rendered and parsed again.
 #include <string>
 
-#include "shared/distributed/dkg/dkg_message.hpp"
-#include "shared/distributed/dkg/plan.hpp"
+#include "distributed/dkg/dkg_message.hpp"
+#include "distributed/dkg/plan.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

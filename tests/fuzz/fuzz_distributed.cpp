@@ -3,20 +3,20 @@
 #include <array>
 #include <variant>
 
-#include "shared/distributed/duties/shared_choice.hpp"
-#include "shared/distributed/lock/deposit_file.hpp"
-#include "shared/distributed/lock/enr.hpp"
-#include "shared/distributed/lock/lock.hpp"
-#include "shared/distributed/lock/lock_check.hpp"
-#include "shared/distributed/operations/combination.hpp"
-#include "shared/distributed/operations/operation_files.hpp"
-#include "shared/distributed/operations/registrations.hpp"
-#include "shared/distributed/p2p/nodes_file.hpp"
-#include "shared/distributed/p2p/nodes_view.hpp"
-#include "shared/distributed/reshare/stop_receipt.hpp"
+#include "distributed/duties/shared_choice.hpp"
+#include "distributed/lock/deposit_file.hpp"
+#include "distributed/lock/enr.hpp"
+#include "distributed/lock/lock.hpp"
+#include "distributed/lock/lock_check.hpp"
+#include "distributed/operations/combination.hpp"
+#include "distributed/operations/operation_files.hpp"
+#include "distributed/operations/registrations.hpp"
+#include "distributed/p2p/nodes_file.hpp"
+#include "distributed/p2p/nodes_view.hpp"
+#include "distributed/reshare/stop_receipt.hpp"
+#include "tests/distributed/dealt.hpp"
 #include "tests/fuzz/encodings.hpp"
 #include "tests/fuzz/parsers.hpp"
-#include "tests/shared/distributed/dealt.hpp"
 
 namespace holdfast::fuzz::distributed_target {
 namespace {

@@ -1,7 +1,7 @@
 // DV peer transport messages: whatever parses re-encodes to the same bytes.
 #include <string>
 
-#include "shared/distributed/p2p/frame.hpp"
+#include "distributed/p2p/frame.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <span>
 
-#include "shared/distributed/peer_messages.hpp"
+#include "distributed/peer_messages.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

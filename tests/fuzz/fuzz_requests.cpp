@@ -4,17 +4,17 @@
 #include <memory>
 #include <vector>
 
-#include "extras/signer/request.hpp"
+#include "distributed/duties/shared_block.hpp"
 #include "instance/keymanager/requests.hpp"
 #include "instance/validator_api/client_api.hpp"
 #include "instance/validator_api/returned_block.hpp"
 #include "shared/base/virtual_clock.hpp"
 #include "shared/beacon/ssz_json.hpp"
-#include "shared/distributed/duties/shared_block.hpp"
+#include "signer/request.hpp"
+#include "tests/distributed/dealt.hpp"
+#include "tests/distributed/test_transport.hpp"
 #include "tests/fuzz/parsers.hpp"
 #include "tests/shared/beacon/fake_beacon_node.hpp"
-#include "tests/shared/distributed/dealt.hpp"
-#include "tests/shared/distributed/test_transport.hpp"
 #include "tests/shared/ethereum/default_object.hpp"
 
 namespace holdfast::fuzz::requests_target {

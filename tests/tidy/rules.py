@@ -4,12 +4,12 @@ import re
 
 # A directory may use only those listed before it (docs/develop/architecture.md).
 FOLDERS = ["shared/base", "shared/storage", "shared/net", "shared/page", "shared/ethereum", "shared/beacon", "shared/signing",
-           "shared/protection", "shared/duties", "shared/distributed", "shared/stakewise", "shared/health", "shared/validator",
+           "shared/protection", "shared/duties", "distributed", "stakewise/common", "shared/health", "shared/validator",
            "healthcheck", "instance"]
 # Programs never use each other, and of the folders those up to this one.
 PROGRAMS = {"primary": "instance", "secondary": "instance", "protector": "shared/protection", "cli": "healthcheck",
-            "extras/signer": "healthcheck", "extras/sim": "shared/ethereum",
-            "extras/stakewise/relayer": "shared/stakewise", "extras/stakewise/sidecar": "shared/stakewise"}
+            "signer": "healthcheck", "simulator": "shared/ethereum",
+            "stakewise/relayer": "stakewise/common", "stakewise/sidecar": "stakewise/common"}
 # `holdfast run` accepts the primary's options, and reaches the beacon nodes as the primary will. `setup grow` checks the
 # failover times that the secondary will inherit. `set` changes the beacon nodes of a stopped instance by its rules.
 # Both test alarms with the instance's messages.
@@ -34,8 +34,8 @@ BANNED = [
     (r"#include <boost/beast", r"^shared/net/.*\.cpp$|^shared/net/.*transport.*\.hpp$|^tests/shared/net/", "use net's HttpServer"),
     (r"#include <curl/", r"^shared/net/|^bench/", "use net's HttpClient"),
     (r"#include <sqlite3", r"^shared/storage/|^protector/|^tests/protector/|^tests/world/os/|^bench/", "use storage's Statement"),
-    (r"#include <toml", r"^shared/base/|^shared/protection/cluster\.cpp$|^shared/distributed/(p2p/nodes_file|dkg/plan)\.cpp$|^shared/signing/key_tables\.hpp$|^shared/duties/registry/proposer_settings\.cpp$", "use base's OptionSet"),
-    (r"#include <CLI/", r"^shared/base/|^tests/|^extras/sim/options\.cpp$", "use base's OptionSet"),
+    (r"#include <toml", r"^shared/base/|^shared/protection/cluster\.cpp$|^distributed/(p2p/nodes_file|dkg/plan)\.cpp$|^shared/signing/key_tables\.hpp$|^shared/duties/registry/proposer_settings\.cpp$", "use base's OptionSet"),
+    (r"#include <CLI/", r"^shared/base/|^tests/|^simulator/options\.cpp$", "use base's OptionSet"),
     (r"#include <prometheus/", r"^shared/base/", "use base's Metrics"),
     # Only there are control characters replaced.
     (r"\b(f?printf|f?puts|fwrite|putchar|perror)\s*\(|\bstd::(cerr|clog)\b", r"^shared/base/|^instance/run\.cpp$|^tests/|^bench/", "use base's output.hpp"),

@@ -31,7 +31,7 @@ class RulesTest(unittest.TestCase):
     def test_common_files_do_not_use_subfolders(self):
         self.expect("shared/duties/a.hpp", '#include "shared/duties/attestation/b.hpp"\n', 1)
         self.expect("shared/duties/a.hpp", '#include "shared/duties/b.hpp"\n', 0)
-        self.expect("shared/duties/a.hpp", '#include "shared/distributed/b.hpp"\n', 1)
+        self.expect("shared/duties/a.hpp", '#include "distributed/b.hpp"\n', 1)
         self.expect("shared/duties/a.hpp", "namespace holdfast::distributed {}\n", 1)
         self.expect("shared/duties/ptc/a.hpp", '#include "shared/duties/b.hpp"\n#include "shared/duties/ptc/b.hpp"\n', 0)
         self.expect("cli/a.cpp", '#include "cli/cluster/b.hpp"\n', 1)

@@ -1,7 +1,7 @@
 #include "tests/world/beacon_chain.hpp"
 
-#include "extras/sim/keystore_files.hpp"
 #include "shared/base/assert.hpp"
+#include "simulator/keystore_files.hpp"
 #include "tests/world/chain_faults.hpp"
 #include "tests/world/chain_recorder.hpp"
 #include "tests/world/other_client.hpp"

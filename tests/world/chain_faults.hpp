@@ -5,7 +5,7 @@
 #include <set>
 #include <vector>
 
-#include "extras/sim/simulation.hpp"
+#include "simulator/simulation.hpp"
 #include "tests/world/world.hpp"
 
 namespace holdfast::world {

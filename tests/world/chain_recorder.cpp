@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "extras/sim/attestation_json.hpp"
-#include "extras/sim/replies.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/base/json_reader.hpp"
+#include "simulator/attestation_json.hpp"
+#include "simulator/replies.hpp"
 
 namespace holdfast::world {
 

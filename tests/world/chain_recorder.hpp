@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "extras/sim/simulation.hpp"
+#include "simulator/simulation.hpp"
 #include "tests/world/world.hpp"
 
 namespace holdfast::world {

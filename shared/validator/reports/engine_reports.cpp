@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "shared/distributed/node.hpp"
+#include "distributed/node.hpp"
 #include "shared/health/problems.hpp"
 #include "shared/validator/reports/checkpoint_check.hpp"
 

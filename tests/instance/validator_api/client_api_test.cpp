@@ -4,8 +4,8 @@
 
 #include "shared/beacon/messages/proposers.hpp"
 #include "shared/ethereum/signing_root.hpp"
-#include "tests/shared/distributed/dealt.hpp"
-#include "tests/shared/distributed/test_transport.hpp"
+#include "tests/distributed/dealt.hpp"
+#include "tests/distributed/test_transport.hpp"
 #include "tests/shared/duties/committee_fixture.hpp"
 
 namespace holdfast::validator_api {

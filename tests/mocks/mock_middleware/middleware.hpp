@@ -10,8 +10,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include "distributed/lock/lock.hpp"
 #include "shared/base/task_group.hpp"
-#include "shared/distributed/lock/lock.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/net/http_server.hpp"
 #include "tests/mocks/mock_middleware/shares.hpp"

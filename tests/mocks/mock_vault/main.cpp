@@ -6,12 +6,12 @@
 #include <string>
 #include <vector>
 
+#include "distributed/lock/node_folder.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/random.hpp"
-#include "shared/distributed/lock/node_folder.hpp"
 #include "shared/ethereum/bls.hpp"
-#include "shared/stakewise/network.hpp"
-#include "shared/stakewise/ssv.hpp"
+#include "stakewise/common/network.hpp"
+#include "stakewise/common/ssv.hpp"
 
 namespace {
 

@@ -3,11 +3,11 @@
 #include <CLI/CLI.hpp>
 #include <cstdio>
 
+#include "distributed/p2p/http_transport.hpp"
 #include "shared/base/event_loop.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/task_group.hpp"
-#include "shared/distributed/p2p/http_transport.hpp"
 
 namespace holdfast::testing {
 namespace {

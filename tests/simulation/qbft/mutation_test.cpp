@@ -1,7 +1,7 @@
 // Goal: every QBFT rule is necessary. Disabling any single rule makes some run fail; with all rules enabled, none fails.
 #include <gtest/gtest.h>
 
-#include "shared/distributed/rules.hpp"
+#include "distributed/rules.hpp"
 #include "tests/simulation/disabled_rule.hpp"
 #include "tests/simulation/qbft/world.hpp"
 

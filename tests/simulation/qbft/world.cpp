@@ -4,7 +4,7 @@
 #include <queue>
 #include <utility>
 
-#include "shared/distributed/rules.hpp"
+#include "distributed/rules.hpp"
 
 namespace holdfast::distributed::simulation {
 namespace {

@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "distributed/qbft/qbft_instance.hpp"
 #include "shared/base/random.hpp"
-#include "shared/distributed/qbft/qbft_instance.hpp"
 
 namespace holdfast::distributed::simulation {
 

@@ -7,8 +7,8 @@
 #include <set>
 #include <tuple>
 
+#include "distributed/reshare/history_transfer.hpp"
 #include "shared/base/random.hpp"
-#include "shared/distributed/reshare/history_transfer.hpp"
 
 namespace holdfast::distributed {
 namespace {

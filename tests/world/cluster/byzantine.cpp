@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <array>
 
-#include "extras/sim/simulation.hpp"
-#include "shared/distributed/duties/shared_choice.hpp"
-#include "shared/distributed/p2p/frame.hpp"
+#include "distributed/duties/shared_choice.hpp"
+#include "distributed/p2p/frame.hpp"
 #include "shared/ethereum/bls.hpp"
 #include "shared/ethereum/containers.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/ethereum/ssz.hpp"
+#include "simulator/simulation.hpp"
 
 namespace holdfast::world {
 

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "shared/distributed/lock/dealer.hpp"
-#include "shared/distributed/peer_messages.hpp"
+#include "distributed/lock/dealer.hpp"
+#include "distributed/peer_messages.hpp"
 #include "tests/world/cluster/signing_recorder.hpp"
 
 namespace holdfast::world {

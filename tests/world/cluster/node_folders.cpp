@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "extras/sim/keystore_files.hpp"
+#include "distributed/lock/node_folder.hpp"
+#include "distributed/p2p/nodes_file.hpp"
 #include "shared/base/new_files.hpp"
-#include "shared/distributed/lock/node_folder.hpp"
-#include "shared/distributed/p2p/nodes_file.hpp"
+#include "simulator/keystore_files.hpp"
 
 namespace holdfast::world {
 

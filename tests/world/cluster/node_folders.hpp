@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "shared/distributed/lock/dealer.hpp"
+#include "distributed/lock/dealer.hpp"
 #include "tests/world/world.hpp"
 
 namespace holdfast::world {

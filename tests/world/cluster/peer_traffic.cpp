@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "shared/distributed/p2p/frame.hpp"
-#include "shared/distributed/p2p/http_transport.hpp"
+#include "distributed/p2p/frame.hpp"
+#include "distributed/p2p/http_transport.hpp"
 #include "tests/world/cluster/byzantine.hpp"
 #include "tests/world/cluster/node_folders.hpp"
 

@@ -2,7 +2,7 @@
 // replace and add messages. A Byzantine peer is thus the shipped program behind a proxy that holds its keys.
 #pragma once
 
-#include "shared/distributed/lock/dealer.hpp"
+#include "distributed/lock/dealer.hpp"
 #include "tests/world/world.hpp"
 
 namespace holdfast::world {

@@ -1,10 +1,10 @@
 #include "tests/world/cluster/signing_recorder.hpp"
 
-#include "extras/sim/simulation.hpp"
 #include "shared/beacon/messages/attesting_decode.hpp"
 #include "shared/duties/proposal/signed_block.hpp"
 #include "shared/ethereum/ssz.hpp"
 #include "shared/protection/wire.hpp"
+#include "simulator/simulation.hpp"
 
 namespace holdfast::world {
 

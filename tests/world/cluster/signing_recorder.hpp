@@ -6,9 +6,9 @@
 #include <set>
 #include <tuple>
 
-#include "shared/distributed/duties/shared_block.hpp"
-#include "shared/distributed/lock/lock.hpp"
-#include "shared/distributed/peer_messages.hpp"
+#include "distributed/duties/shared_block.hpp"
+#include "distributed/lock/lock.hpp"
+#include "distributed/peer_messages.hpp"
 #include "tests/world/world.hpp"
 
 namespace holdfast::world {

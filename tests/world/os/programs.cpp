@@ -24,16 +24,16 @@ int sim_main(int argc, char** argv);
 #include "protector/main.cpp"
 #undef main
 #define main signer_main
-#include "extras/signer/main.cpp"
+#include "signer/main.cpp"
 #undef main
 #define main relayer_main
-#include "extras/stakewise/relayer/main.cpp"
+#include "stakewise/relayer/main.cpp"
 #undef main
 #define main sidecar_main
-#include "extras/stakewise/sidecar/main.cpp"
+#include "stakewise/sidecar/main.cpp"
 #undef main
 #define main sim_main
-#include "extras/sim/main.cpp"
+#include "simulator/main.cpp"
 #undef main
 // NOLINTEND(bugprone-suspicious-include)
 

@@ -1,9 +1,9 @@
 // Aggregation in virtual time: which aggregate is taken, when, what is refused, what is signed and sent, and by whom.
 #include "shared/duties/attestation/aggregation_duty.hpp"
 
-#include "shared/distributed/duties/cluster_agreement.hpp"
+#include "distributed/duties/cluster_agreement.hpp"
 #include "shared/ethereum/containers.hpp"
-#include "tests/shared/distributed/test_transport.hpp"
+#include "tests/distributed/test_transport.hpp"
 #include "tests/shared/duties/committee_fixture.hpp"
 
 namespace holdfast::duties {

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "shared/distributed/duties/attestation_agreement.hpp"
+#include "distributed/duties/attestation_agreement.hpp"
 #include "tests/shared/numbered.hpp"
 
 namespace holdfast::duties {

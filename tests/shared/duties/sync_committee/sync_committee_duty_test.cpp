@@ -1,8 +1,8 @@
 // Sync committees in virtual time: who is due when, which block is named, and what is signed and sent.
 #include "shared/duties/sync_committee/sync_committee_duty.hpp"
 
-#include "shared/distributed/duties/cluster_agreement.hpp"
-#include "tests/shared/distributed/test_transport.hpp"
+#include "distributed/duties/cluster_agreement.hpp"
+#include "tests/distributed/test_transport.hpp"
 #include "tests/shared/duties/sync_fixture.hpp"
 
 namespace holdfast::duties {
