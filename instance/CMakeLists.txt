@@ -7,8 +7,8 @@ holdfast_module(instance_services
         keymanager/pairing.cpp keymanager/pairing_query.cpp keymanager/protectors.cpp keymanager/requests.cpp
         notify/events.cpp notify/dispatcher.cpp
         notify/message_queue.cpp notify/messages.cpp notify/milestones.cpp notify/warnings.cpp notify/record.cpp
-        notify/notifications.cpp notify/ping.cpp notify/receiver.cpp validator_api/block_calls.cpp validator_api/client_api.cpp
-        validator_api/client_calls.cpp validator_api/delegating_signer.cpp validator_api/returned_block.cpp
+        notify/notifications.cpp notify/ping.cpp notify/receiver.cpp ../distributed/validator_api/block_calls.cpp ../distributed/validator_api/client_api.cpp
+        ../distributed/validator_api/client_calls.cpp ../distributed/validator_api/delegating_signer.cpp ../distributed/validator_api/returned_block.cpp
         validators/detail_page.cpp validators/list_builder.cpp validators/list_page.cpp validators/validator_json.cpp
         validators/validator_list.cpp validators/validator_pages.cpp validators/validator_text.cpp
         validators/life_stage.cpp validators/queue_cache.cpp validators/remaining_duties.cpp
@@ -19,18 +19,18 @@ holdfast_module(instance_services
 holdfast_local_names(config/settings_proposals.cpp without_slash)
 holdfast_local_names(monitoring/ha_metrics.cpp seconds)
 holdfast_module(instance
-    SOURCES failover/aggregators.cpp between_attestations.cpp monitoring/check.cpp monitoring/upcoming_duties.cpp
-        failover/commands.cpp distributed/distributed_runtime.cpp monitoring/documents.cpp failover/drill.cpp
-        failover/attestation_preview.cpp alarms/alarm_settings.cpp alarms/fee_recipient_watch.cpp
-        failover/driver.cpp failover/duty.cpp free_memory.cpp monitoring/ha_metrics.cpp listeners.cpp signing/managed_keys.cpp
-        monitoring/measured.cpp config/node_access.cpp node_clients.cpp monitoring/node_survey.cpp config/options.cpp
+    SOURCES failover/aggregators.cpp process/between_attestations.cpp monitoring/check.cpp monitoring/upcoming_duties.cpp
+        failover/commands.cpp ../distributed/instance/distributed_runtime.cpp monitoring/documents.cpp failover/drill.cpp
+        failover/attestation_preview.cpp alarms/alarm_settings.cpp registry/fee_recipient_watch.cpp
+        failover/driver.cpp failover/duty.cpp process/free_memory.cpp monitoring/ha_metrics.cpp program/listeners.cpp signing/managed_keys.cpp
+        nodes/measured.cpp config/node_access.cpp nodes/node_clients.cpp monitoring/node_survey.cpp config/options.cpp
         config/options_duties.cpp failover/operator_overrides_file.cpp failover/peer.cpp failover/presence.cpp failover/startup_peer.cpp
-        monitoring/process_metrics.cpp program.cpp signing/remote_signers.cpp run.cpp service_manager.cpp config/settings.cpp
-        config/settings_proposals.cpp distributed/share_history.cpp distributed/share_watch.cpp distributed/signature_tester.cpp
-        signing/signer_client.cpp distributed/vault_signing.cpp monitoring/client_diversity.cpp failover/machine_identity.cpp
-        failover/peer_exclusions.cpp failover/registry_comparison.cpp config/settings_follower.cpp signing/signer_stack.cpp
+        process/process_metrics.cpp program/program.cpp signing/remote_signers.cpp program/run.cpp process/service_manager.cpp config/settings.cpp
+        config/settings_proposals.cpp ../distributed/instance/share_history.cpp ../distributed/instance/share_watch.cpp ../distributed/instance/signature_tester.cpp
+        signing/signer_client.cpp ../stakewise/instance/vault_signing.cpp monitoring/client_diversity.cpp failover/machine_identity.cpp
+        registry/peer_exclusions.cpp registry/registry_comparison.cpp registry/settings_follower.cpp signing/signer_stack.cpp
         monitoring/stake_sources.cpp signing/history_check.cpp signing/history_rules.cpp config/options_times.cpp
-        config/node_list.cpp config/overridden_edits.cpp configured_nodes.cpp failover/peer_evidence.cpp
-        failover/failover_runtime.cpp live_configuration.cpp monitoring/proposer_facts.cpp
+        config/node_list.cpp config/overridden_edits.cpp nodes/configured_nodes.cpp failover/peer_evidence.cpp
+        program/failover_runtime.cpp registry/live_configuration.cpp registry/proposer_facts.cpp
         monitoring/file_watch.cpp monitoring/problem_watch.cpp monitoring/restart_facts.cpp monitoring/shutdown_watch.cpp
     LINKS instance_services healthcheck validator duties distributed stakewise protection signing_remote signing beacon ethereum net base PkgConfig::JSONCPP)

@@ -1,5 +1,5 @@
 // holdfast-primary: the instance program with the primary's rules.
-#include "instance/run.hpp"
+#include "instance/program/run.hpp"
 #include "primary/role.hpp"
 
 int main(int argc, char** argv) {

@@ -1,5 +1,5 @@
 // holdfast-secondary: the instance program with the secondary's rules.
-#include "instance/run.hpp"
+#include "instance/program/run.hpp"
 #include "secondary/role.hpp"
 
 int main(int argc, char** argv) {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cli/node_chain.hpp"
-#include "instance/node_clients.hpp"
+#include "instance/nodes/node_clients.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/worker_pool.hpp"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "healthcheck/drift.hpp"
-#include "instance/monitoring/check_report.hpp"
+#include "instance/process/check_report.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/protection/quorum_client.hpp"

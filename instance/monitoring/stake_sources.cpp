@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "instance/between_attestations.hpp"
 #include "instance/config/node_list.hpp"
+#include "instance/process/between_attestations.hpp"
 #include "instance/validators/list_builder.hpp"
 
 namespace holdfast::instance {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "instance/monitoring/documents.hpp"
-#include "instance/node_clients.hpp"
+#include "instance/nodes/node_clients.hpp"
 #include "instance/validators/queue_cache.hpp"
 #include "instance/validators/validator_pages.hpp"
 

@@ -3,10 +3,10 @@
 
 #include <memory>
 
-#include "instance/monitoring/check_report.hpp"
 #include "instance/notify/dispatcher.hpp"
 #include "instance/notify/events.hpp"
 #include "instance/notify/ping.hpp"
+#include "instance/process/check_report.hpp"
 #include "shared/base/worker_pool.hpp"
 
 namespace holdfast::instance {

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "instance/distributed/share_history.hpp"
+#include "distributed/instance/share_history.hpp"
 #include "instance/signing/history_rules.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"

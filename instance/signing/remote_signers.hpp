@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "instance/config/settings.hpp"
-#include "instance/monitoring/check_report.hpp"
+#include "instance/process/check_report.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/signing/remote/added_signers.hpp"
 #include "shared/signing/remote/remote_signer_pool.hpp"

@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "distributed/instance/distributed_runtime.hpp"
 #include "distributed/partial_signatures/charon_signer.hpp"
-#include "instance/distributed/distributed_runtime.hpp"
-#include "instance/monitoring/measured.hpp"
+#include "instance/nodes/measured.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/base/text.hpp"

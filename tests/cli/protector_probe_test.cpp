@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <sstream>
 
-#include "instance/monitoring/check_report.hpp"
+#include "instance/process/check_report.hpp"
 #include "shared/net/failures.hpp"
 #include "shared/net/server_tls.hpp"
 

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "distributed/duties/shared_block.hpp"
+#include "distributed/validator_api/client_api.hpp"
+#include "distributed/validator_api/returned_block.hpp"
 #include "instance/keymanager/requests.hpp"
-#include "instance/validator_api/client_api.hpp"
-#include "instance/validator_api/returned_block.hpp"
 #include "shared/base/virtual_clock.hpp"
 #include "shared/beacon/ssz_json.hpp"
 #include "signer/request.hpp"

@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 
 #include "instance/monitoring/ha_metrics.hpp"
-#include "instance/monitoring/measured.hpp"
-#include "instance/monitoring/process_metrics.hpp"
+#include "instance/nodes/measured.hpp"
+#include "instance/process/process_metrics.hpp"
 #include "instance/signing/remote_signers.hpp"
 #include "shared/duties/possible_reasons.hpp"
 #include "shared/validator/engine_metrics.hpp"

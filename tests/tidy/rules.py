@@ -13,7 +13,7 @@ PROGRAMS = {"primary": "instance", "secondary": "instance", "protector": "shared
 # `holdfast run` accepts the primary's options, and reaches the beacon nodes as the primary will. `setup grow` checks the
 # failover times that the secondary will inherit. `set` changes the beacon nodes of a stopped instance by its rules.
 # Both test alarms with the instance's messages.
-EXCEPTIONS = {"cli/run/": {"instance/config/options.hpp", "instance/config/settings.hpp", "instance/node_clients.hpp"},
+EXCEPTIONS = {"cli/run/": {"instance/config/options.hpp", "instance/config/settings.hpp", "instance/nodes/node_clients.hpp"},
               "cli/setup/": {"instance/config/options.hpp", "instance/config/node_list.hpp"},
               "cli/setup/alarms/": {"instance/alarms/alarm_values.hpp"}}
 # Directions within a folder: the files that match the first pattern include no header that matches the second.
@@ -38,7 +38,7 @@ BANNED = [
     (r"#include <CLI/", r"^shared/base/|^tests/|^simulator/options\.cpp$", "use base's OptionSet"),
     (r"#include <prometheus/", r"^shared/base/", "use base's Metrics"),
     # Only there are control characters replaced.
-    (r"\b(f?printf|f?puts|fwrite|putchar|perror)\s*\(|\bstd::(cerr|clog)\b", r"^shared/base/|^instance/run\.cpp$|^tests/|^bench/", "use base's output.hpp"),
+    (r"\b(f?printf|f?puts|fwrite|putchar|perror)\s*\(|\bstd::(cerr|clog)\b", r"^shared/base/|^instance/program/run\.cpp$|^tests/|^bench/", "use base's output.hpp"),
     # Secret keys meet only blst's arithmetic unless the operator asks for the table.
     (r"\bMessageTable\b", r"^shared/ethereum/message_table\.|^shared/signing/prepared_message\.|^tests/|^bench/", "sign with bls_sign or LocalDoor"),
     (r"\bkUnauditedTable\b", r"^shared/signing/(arithmetic|prepared_message)\.hpp$|^tests/|^bench/", "pass the operator's option to arithmetic_for"),

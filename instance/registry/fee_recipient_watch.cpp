@@ -1,0 +1,69 @@
+#include "instance/registry/fee_recipient_watch.hpp"
+
+#include <utility>
+
+#include "instance/failover/operator_overrides_file.hpp"
+#include "shared/base/file.hpp"
+#include "shared/base/log.hpp"
+#include "shared/base/log_throttle.hpp"
+#include "shared/base/tick.hpp"
+
+namespace holdfast::instance {
+
+namespace {
+
+constexpr Duration kFeeWatchInterval = std::chrono::seconds{1};
+constexpr Duration kFeeSaveRetry = std::chrono::minutes{1};
+constexpr std::size_t kAnnouncedFeesBytesMax = 256U << 20U;
+
+}  // namespace
+
+std::vector<KeyFeeRecipient> FeeRecipientWatch::read_fee_recipients(bool at_start) const {
+    const duties::ValidatorRegistry& registry = deps_.registry;
+    std::vector<KeyFeeRecipient> all;
+    for (const PublicKey& key : registry.keys()) {
+        const duties::RegistryEntry entry = registry.find(key);
+        if (entry.status != duties::KeyStatus::kEnabled) continue;
+        KeyFeeRecipient one{key, entry.settings.fee_recipient, entry.origins.fee_recipient};
+        // An edited option takes the place of the default from `holdfast set`.
+        if (at_start && one.origin == duties::SettingOrigin::kCommand &&
+            one.address == registry.options().defaults.fee_recipient)
+            one.origin = duties::SettingOrigin::kOptions;
+        all.push_back(one);
+    }
+    return all;
+}
+
+Task<void> FeeRecipientWatch::run(ManagedKeys* managed) {
+    const std::string path = state_file(deps_.settings, ".announced-fees");
+    auto read = [path] { return read_file(path, kAnnouncedFeesBytesMax); };
+    const Result<std::string> stored = co_await deps_.workers.run(std::move(read));
+    FeeRecipientChanges changes{deps_.settings.part == Part::kPrimary, stored ? stored.value() : std::string{}};
+    LogThrottle throttle;
+    bool unsaved = false;
+    SteadyTime next_save = deps_.clock.steady();
+    for (bool at_start = true;; at_start = false) {
+        const SteadyTime now = deps_.clock.steady();
+        if (std::exchange(outdated_, false) || at_start)
+            changes.observe(read_fee_recipients(at_start), deps_.registry.excluded_keys(), now);
+        const std::optional<AnnouncedFees> other = managed != nullptr ? managed->fees_of_partner() : std::nullopt;
+        if (other) changes.on_other_instance(*other, now);
+        const bool can_notify = !deps_.alarms.targets().receivers.empty();
+        if (std::optional<std::string> text = changes.take_due(now, can_notify))
+            deps_.notifications.announce({"fee_recipient", Severity::kInfo, std::move(*text)});
+        if (managed != nullptr) managed->share_fees(changes.announced());
+        unsaved = changes.take_unsaved() || unsaved;
+        if (unsaved && !path.empty() && now >= next_save) {
+            auto write = [path, text = changes.render()] { return write_private_file(path, text); };
+            const Result<void> written = co_await deps_.workers.run(std::move(write));
+            unsaved = !written;
+            if (unsaved) next_save = now + kFeeSaveRetry;
+            if (unsaved && can_notify && throttle.on_failure(written.error().message, now))
+                log_warn("Cannot save the fee recipients, so a restart may repeat or omit a notification about them: {}",
+                         written.error().message);
+        }
+        co_await sleep_until(deps_.clock, next_aligned_tick(deps_.clock.steady(), kFeeWatchInterval));
+    }
+}
+
+}  // namespace holdfast::instance

@@ -1,0 +1,111 @@
+#include "instance/registry/live_configuration.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "distributed/instance/distributed_runtime.hpp"
+#include "instance/monitoring/documents.hpp"
+#include "shared/base/log.hpp"
+
+namespace holdfast::instance {
+
+void LiveConfiguration::on_keys() {
+    signer_->update_registry();
+    const std::vector<PublicKey> keys = signer_->guarded().keys();
+    if (!keys.empty()) last_keys_ = keys;
+    healthcheck::Configuration before = std::exchange(configuration_, make_configuration(settings_, registry_, keys));
+    configuration_.examples = std::move(before.examples);
+    exclusions_.update(configuration_);
+    if (settings_.part == Part::kSecondary && before.fee_recipients != configuration_.fee_recipients) update_proposers();
+    if (engine_) engine_->set_register_on_duty_only(!registrations_agree());
+    on_change_();
+    update_proposer_facts();
+    check_fee_recipients(keys);
+    const std::string ineffective = ineffective_settings_warning(registry_);
+    if (!ineffective.empty() && ineffective != ineffective_warning_) log_warn("{}", ineffective);
+    ineffective_warning_ = ineffective;
+}
+
+void LiveConfiguration::update_proposer_facts() {
+    std::vector<PublicKey> keys = configuration_.key_count > 0 ? last_keys_ : std::vector<PublicKey>{};
+    for (PublicKey& key : keys) key = registry_.validator_key(key);
+    const std::size_t before = proposer_facts_.keys_without_fee_recipient;
+    proposer_facts_ = find_proposer_facts(registry_.proposers(), keys, gloas_, !settings_.cluster_node.empty());
+    const std::size_t missing = proposer_facts_.keys_without_fee_recipient;
+    if (missing > 0 && missing != before) log_warn("{}", describe_missing_fee_recipients(proposer_facts_));
+}
+
+void LiveConfiguration::on_gloas(const std::optional<GloasSchedule>& gloas) {
+    if (std::exchange(gloas_, gloas) != gloas) update_proposer_facts();
+}
+
+void LiveConfiguration::check_fee_recipients(const std::vector<PublicKey>& keys) {
+    std::set<Address> addresses;
+    for (const PublicKey& key : keys) {
+        if (const auto address = registry_.proposers().fee_recipient(registry_.validator_key(key))) addresses.insert(*address);
+    }
+    const std::string before = std::exchange(unsafe_, {}).reason;
+    for (const Address& address : addresses) unsafe_ = settings_.find_unsafe_address(address).value_or(unsafe_);
+    if (!unsafe_.reason.empty() && unsafe_.reason != before) log_warn("The fee recipient {}", unsafe_.reason);
+}
+
+void LiveConfiguration::on_settings() {
+    on_keys();
+    update_proposers();
+}
+
+void LiveConfiguration::on_sources_changed() {
+    on_settings();
+    if (engine_) engine_->look_at_keys();
+}
+
+void LiveConfiguration::update_proposers() {
+    if (!engine_) return;
+    duties::ProposerSettings proposers = registry_.proposers();
+    const bool agrees = primary_fee_recipients_ &&
+                        (primary_fee_recipients_->empty() || primary_fee_recipients_ == configuration_.fee_recipients);
+    proposers.prepare_on_duty_only = !agrees;
+    proposers.register_on_duty_only = !registrations_agree();
+    engine_->use_proposers(std::move(proposers));
+}
+
+bool LiveConfiguration::registrations_agree() const {
+    return !polled_.fee_recipients.empty() && polled_.fee_recipients == configuration_.fee_recipients &&
+           polled_.gas_limit == configuration_.gas_limit;
+}
+
+void LiveConfiguration::on_primary(const healthcheck::PolledAnswer& answer) {
+    polled_ = answer.health
+                  ? RegisteredValues{answer.health->configuration.fee_recipients, answer.health->configuration.gas_limit}
+                  : RegisteredValues{};
+    if (engine_) engine_->set_register_on_duty_only(!registrations_agree());
+    // For this instance's beacon nodes, what a primary said last still holds while it is silent or starting.
+    const std::string said = answer.health ? answer.health->configuration.fee_recipients : std::string{};
+    if (!primary_fee_recipients_ || (!said.empty() && said != *primary_fee_recipients_)) {
+        primary_fee_recipients_ = said;
+        update_proposers();
+    }
+    if (answer.health) exclusions_.on_primary(configuration_, answer.health->configuration);
+}
+
+void LiveConfiguration::on_spec(const ethereum::ChainSpec& spec) {
+    if (update_last_fork(configuration_, spec)) on_change_();
+}
+
+void LiveConfiguration::set_examples(DifferenceExamples examples) {
+    configuration_.examples = std::move(examples);
+    on_change_();
+}
+
+bool LiveConfiguration::pays(const Address& address) const {
+    return std::ranges::any_of(last_keys_,
+                               [&](const PublicKey& key) { return registry_.proposers().fee_recipient(key) == address; });
+}
+
+bool LiveConfiguration::keys_removed() const {
+    return configuration_.key_count == 0 && !last_keys_.empty() &&
+           std::ranges::none_of(last_keys_, [this](const PublicKey& key) { return registry_.may_sign(key); });
+}
+
+}  // namespace holdfast::instance

@@ -1,0 +1,76 @@
+// Passes each change of keys or settings on to the engine, and to the configuration that the two instances compare.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "instance/registry/peer_exclusions.hpp"
+#include "instance/registry/proposer_facts.hpp"
+#include "instance/registry/registry_comparison.hpp"
+#include "instance/signing/signer_stack.hpp"
+#include "shared/ethereum/unsafe_address.hpp"
+
+namespace holdfast::instance {
+
+class LiveConfiguration {
+public:
+    // The references must outlive the object. `engine` may still be null at a change. `on_change`: current() has changed.
+    LiveConfiguration(const Settings& settings, const duties::ValidatorRegistry& registry, healthcheck::Configuration initial,
+                      PeerExclusions& exclusions, const std::unique_ptr<SignerStack>& signer,
+                      const std::unique_ptr<validator::Engine>& engine, std::function<void()> on_change)
+        : settings_{settings},
+          registry_{registry},
+          configuration_{std::move(initial)},
+          exclusions_{exclusions},
+          signer_{signer},
+          engine_{engine},
+          on_change_{std::move(on_change)} {}
+
+    [[nodiscard]] const healthcheck::Configuration& current() const { return configuration_; }
+    // See HealthDocument::keys_removed.
+    [[nodiscard]] bool keys_removed() const;
+    [[nodiscard]] const healthcheck::ProposerFacts& proposer_facts() const { return proposer_facts_; }
+    // Describes a loaded key's fee recipient that loses money; empty if there is none, or if the operator has insisted.
+    [[nodiscard]] std::string unsafe_fee_recipient() const { return unsafe_.loses_money ? unsafe_.reason : ""; }
+    // Whether any loaded key has this fee recipient.
+    [[nodiscard]] bool pays(const Address& address) const;
+
+    void on_keys();
+    void on_settings();
+    // Keys may also have been enabled or disabled.
+    void on_sources_changed();
+    void on_primary(const healthcheck::PolledAnswer& answer);
+    void on_spec(const ethereum::ChainSpec& spec);
+    // Cheap unless the schedule has changed.
+    void on_gloas(const std::optional<GloasSchedule>& gloas);
+    void set_examples(DifferenceExamples examples);
+
+private:
+    // Digests, as in healthcheck::Configuration.
+    struct RegisteredValues {
+        std::string fee_recipients;
+        std::string gas_limit;
+    };
+
+    const Settings& settings_;
+    const duties::ValidatorRegistry& registry_;
+    healthcheck::Configuration configuration_;
+    PeerExclusions& exclusions_;
+    const std::unique_ptr<SignerStack>& signer_;
+    const std::unique_ptr<validator::Engine>& engine_;
+    std::function<void()> on_change_;
+    std::optional<GloasSchedule> gloas_;
+    healthcheck::ProposerFacts proposer_facts_;
+    ethereum::UnsafeAddress unsafe_;
+    std::vector<PublicKey> last_keys_;  // as of when there last were any
+    std::string ineffective_warning_;
+    std::optional<std::string> primary_fee_recipients_;  // its digest; none before the first poll, empty if unknown
+    RegisteredValues polled_;                            // the primary's, at the latest poll; empty if that has failed
+
+    void check_fee_recipients(const std::vector<PublicKey>& keys);
+    void update_proposer_facts();
+    void update_proposers();
+    [[nodiscard]] bool registrations_agree() const;
+};
+
+}  // namespace holdfast::instance

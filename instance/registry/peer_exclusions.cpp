@@ -1,0 +1,172 @@
+#include "instance/registry/peer_exclusions.hpp"
+
+#include <optional>
+#include <set>
+#include <span>
+#include <utility>
+
+#include "healthcheck/endpoint.hpp"
+#include "instance/failover/operator_overrides_file.hpp"
+#include "shared/base/file.hpp"
+#include "shared/base/log.hpp"
+#include "shared/base/tick.hpp"
+#include "shared/duties/registry/registry_json.hpp"
+#include "shared/ethereum/hash.hpp"
+#include "shared/signing/safety_rule.hpp"
+
+namespace holdfast::instance {
+
+namespace {
+
+constexpr Duration kExclusionsTimeout = std::chrono::seconds{5};
+constexpr Duration kExclusionsPause = std::chrono::seconds{1};
+constexpr Duration kExclusionsResendPause = std::chrono::seconds{10};
+
+std::string digest_of_list(const duties::ExcludedKeys& keys) {
+    const std::string json = duties::render_excluded_keys({keys.disabled, keys.deleted});
+    return to_hex(ethereum::sha256(octets_of(json)));
+}
+
+// A lost file is no instruction: only the operator enables a key.
+duties::ExcludedKeys updated_copy(const duties::ExcludedKeys& before, const duties::ExcludedKeys& received) {
+    duties::ExcludedKeys keys{received.disabled, received.deleted, std::nullopt, before.forgotten};
+    for (const PublicKey& key : before.disabled) {
+        if (received.enabled && !received.enabled->contains(key)) keys.forgotten.insert(key);
+    }
+    for (const PublicKey& key : received.disabled) keys.forgotten.erase(key);
+    return keys;
+}
+
+}  // namespace
+
+PeerExclusions::PeerExclusions(Clock& clock, net::HttpClient& http, WorkerPool& workers, const Settings& settings,
+                               duties::ValidatorRegistry& registry, std::function<void()> on_change)
+    : clock_{clock},
+      http_{http},
+      workers_{workers},
+      settings_{settings},
+      registry_{registry},
+      on_change_{std::move(on_change)},
+      path_{state_file(settings, duties::kPeerKeysSuffix)} {}
+
+Result<void> PeerExclusions::load() {
+    if (path_.empty()) return success();
+    const Result<std::string> text = read_file(path_, healthcheck::route::kPeerExcludedKeys.body_bytes_max);
+    if (!text && text.error().code == ErrorCode::kNotFound) return success();
+    Result<duties::ExcludedKeys> keys = text ? duties::parse_excluded_keys(text.value()) : text.error();
+    if (!keys) {
+        return failure(keys.error().code, "cannot read which keys are disabled at the other instance from " + path_ + ": " +
+                                              keys.error().message +
+                                              "; remove the file, and start this instance while the other one is running");
+    }
+    saved_ = keys.value();
+    ever_disabled_ = std::exchange(keys.value().enabled, std::nullopt).value_or(std::set<PublicKey>{});
+    registry_.set_peer_exclusions(std::move(keys).value());
+    return success();
+}
+
+void PeerExclusions::update(healthcheck::Configuration& configuration) {
+    duties::ValidatorRegistry& registry = registry_;
+    duties::ExcludedKeys theirs = registry.peer_exclusions();
+    std::erase_if(theirs.forgotten, [&registry](const PublicKey& key) {
+        return registry.is_disabled(key) || registry.status(key) == duties::KeyStatus::kDeleted;
+    });
+    registry.set_peer_exclusions(theirs);
+    duties::ExcludedKeys ours{theirs.forgotten};
+    for (const PublicKey& key : registry.excluded_keys())
+        (registry.is_disabled(key) ? ours.disabled : ours.deleted).insert(key);
+    ever_disabled_.insert(ours.disabled.begin(), ours.disabled.end());
+    if (!settings_.data_dir.empty())
+        std::erase_if(ours.enabled.emplace(ever_disabled_),
+                      [&ours](const PublicKey& key) { return ours.disabled.contains(key); });
+    own_ = render_excluded_keys(ours);
+    configuration.excluded = digest_of_list(ours);
+    configuration.excluded_count = ours.disabled.size() + ours.deleted.size();
+    configuration.peer_excluded = digest_of_list(theirs);
+    outdated_.notify_all();
+}
+
+Task<Result<void>> PeerExclusions::take(std::string json) {
+    const Result<duties::ExcludedKeys> received = duties::parse_excluded_keys(json);
+    if (!received) co_return received.error();
+    duties::ExcludedKeys keys = updated_copy(registry_.peer_exclusions(), received.value());
+    if (keys == registry_.peer_exclusions() || !in_force(SafetyRule::kPeerExclusionsApply)) co_return success();
+    log_info("The other instance has {} disabled and {} deleted keys; they do not sign here either", keys.disabled.size(),
+             keys.deleted.size());
+    registry_.set_peer_exclusions(std::move(keys));
+    on_change_();
+    co_await save();
+    co_return success();
+}
+
+duties::ExcludedKeys PeerExclusions::stored_form() const {
+    duties::ExcludedKeys keys = registry_.peer_exclusions();
+    if (!ever_disabled_.empty()) keys.enabled = ever_disabled_;
+    return keys;
+}
+
+Task<void> PeerExclusions::save() {
+    if (saving_ || is_saved()) co_return;
+    duties::ExcludedKeys keys = stored_form();
+    auto write = [path = path_, text = render_excluded_keys(keys)] { return write_private_file(path, text); };
+    saving_ = true;
+    const Result<void> written = co_await workers_.run(std::move(write));
+    saving_ = false;
+    if (written) {
+        saved_ = std::move(keys);
+    } else {
+        report("Cannot save which keys are disabled at the other instance in " + path_ + " yet, so a restart would lose that");
+    }
+}
+
+void PeerExclusions::on_primary(const healthcheck::Configuration& ours, const healthcheck::Configuration& primary) {
+    if (primary.excluded.empty() || primary.chain != ours.chain) return;
+    must_fetch_ = primary.excluded != ours.peer_excluded;
+    must_send_ = primary.peer_excluded != ours.excluded && clock_.steady() >= send_at_;
+    if (must_fetch_ || must_send_) outdated_.notify_all();
+}
+
+// A GET if `body` is empty.
+Task<Result<std::string>> PeerExclusions::request(std::string body) {
+    net::HttpRequest message;
+    message.url = settings_.primary_url + std::string{healthcheck::route::kExcludedKeys.path};
+    if (!body.empty()) {
+        message.method = "POST";
+        message.headers.push_back({"content-type", "application/json"});
+        message.body = std::move(body);
+    }
+    Result<net::HttpResponse> response = co_await http_.send(std::move(message), clock_.steady() + kExclusionsTimeout);
+    if (!response) co_return response.error();
+    if (!response.value().ok()) co_return failure(ErrorCode::kRefused, "status " + std::to_string(response.value().status));
+    co_return std::move(response.value().body);
+}
+
+void PeerExclusions::report(const std::string& problem) {
+    if (std::exchange(logged_problem_, problem) != problem) log_warn("{}", problem);
+}
+
+Task<void> PeerExclusions::run() {
+    for (;;) {
+        while (!must_fetch_ && !must_send_ && is_saved()) co_await outdated_.wait();
+        co_await save();
+        if (std::exchange(must_fetch_, false)) {
+            std::string none;
+            Result<std::string> list = co_await request(std::move(none));
+            Result<void> taken = list ? success() : Result<void>{list.error()};
+            if (list) taken = co_await take(std::move(list).value());
+            if (!taken) report("Cannot fetch the primary's disabled and deleted keys: " + taken.error().message);
+        }
+        if (std::exchange(must_send_, false)) {
+            std::string list = own_;
+            const Result<std::string> sent = co_await request(std::move(list));
+            if (!sent) {
+                send_at_ = clock_.steady() + kExclusionsResendPause;
+                report("Cannot tell the primary which keys are disabled or deleted here, so it may still sign with them: " +
+                       sent.error().message + "; --primary must be its --control-listen address");
+            }
+        }
+        co_await sleep_until(clock_, next_aligned_tick(clock_.steady(), kExclusionsPause));
+    }
+}
+
+}  // namespace holdfast::instance
