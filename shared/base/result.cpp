@@ -1,4 +1,7 @@
 #include "shared/base/result.hpp"
+
+#include <algorithm>
+
 #include "shared/base/text.hpp"
 
 namespace holdfast {
@@ -20,8 +23,14 @@ std::string_view to_string(ErrorCode code) {
 }
 
 Error with_context(std::string_view context, Error error) {
-    error.message = abridged(std::string{context} + ": " + error.message);
+    const std::string prefix = abridged(std::string{context} + ": ");
+    error.message = abridged(prefix + error.message);
+    error.context_size = error.message.starts_with(prefix) ? static_cast<std::uint16_t>(prefix.size()) : 0;
     return error;
+}
+
+std::string without_context(const Error& error) {
+    return error.message.substr(std::min<std::size_t>(error.context_size, error.message.size()));
 }
 
 }  // namespace holdfast

@@ -9,6 +9,7 @@
 #include <boost/outcome/policy/terminate.hpp>
 #include <boost/outcome/success_failure.hpp>
 #include <boost/outcome/try.hpp>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -35,23 +36,40 @@ enum class ErrorCode {
 
 [[nodiscard]] std::string_view to_string(ErrorCode code);
 
+// A particular failure that some caller must tell from the others with the same code.
+enum class ErrorCause : std::uint8_t {
+    kUnspecified,
+    kOtherChain,  // the input has another genesis validators root
+    kOptimistic,  // the beacon node's execution client has not verified its head
+    kNotText,     // the encoding or the line endings are not supported
+};
+
 // A failure: its kind and one clear sentence (what, where, what to do), without a final full stop.
 struct Error {
     ErrorCode code{ErrorCode::kInternal};
     std::string message;
     int http_status{0};  // of the response that is the failure, where a caller decides by it; otherwise 0
+    ErrorCause cause{ErrorCause::kUnspecified};
+    std::uint16_t context_size{0};  // see without_context()
 
-    friend bool operator==(const Error&, const Error&) = default;
+    friend bool operator==(const Error& a, const Error& b) {
+        return a.code == b.code && a.message == b.message && a.http_status == b.http_status && a.cause == b.cause;
+    }
 };
 
-// "context: message", same code.
+// "context: message"; the other fields stay.
 [[nodiscard]] Error with_context(std::string_view context, Error error);
+// The message without what the last with_context() added. The message must not have been edited since.
+[[nodiscard]] std::string without_context(const Error& error);
 
 template <class T>
 using Result = BOOST_OUTCOME_V2_NAMESPACE::basic_result<T, Error, BOOST_OUTCOME_V2_NAMESPACE::policy::terminate>;
 
 [[nodiscard]] inline auto success() { return BOOST_OUTCOME_V2_NAMESPACE::success(); }
 [[nodiscard]] inline Error failure(ErrorCode code, std::string message) { return Error{code, std::move(message)}; }
+[[nodiscard]] inline Error failure(ErrorCode code, ErrorCause cause, std::string message) {
+    return Error{code, std::move(message), 0, cause};
+}
 
 }  // namespace holdfast
 
