@@ -17,3 +17,4 @@ holdfast_python_test(upgrade_approval MODULE approval_8e54cabd_test LABELS proce
 foreach(name certificates machine)
     holdfast_python_test(upgrade_${name} MODULE ${name}_8e54cabd_test LABELS process upgrade PATH ${CMAKE_SOURCE_DIR}/tests/cli/setup)
 endforeach()
+holdfast_python_test(upgrade_machines MODULE machines_cd8e1f75_test LABELS process upgrade PATH ${CMAKE_SOURCE_DIR}/tests/cli/setup)
