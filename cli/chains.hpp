@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "shared/protection/cluster.hpp"
+#include "shared/protection/reports/error_message.hpp"
 
 namespace holdfast::cli {
 
@@ -16,8 +17,7 @@ namespace holdfast::cli {
 [[nodiscard]] std::string describe_chain(const Root& genesis_validators_root);
 // "SUBJECT is on another chain: mainnet, but this installation is for hoodi", followed by kNetworkChangeAdvice.
 [[nodiscard]] std::string describe_other_chain(const std::string& subject, const Root& other, const Root& installed);
-inline constexpr const char* kNetworkChangeAdvice =
-    "Another network needs a new installation: see \"Move from a testnet to mainnet\" in docs/operate/leave.md";
+using protection::kNetworkChangeAdvice;
 // "mainnet, hoodi, ..."
 [[nodiscard]] std::string chain_names();
 

@@ -2,14 +2,12 @@
 
 #include <utility>
 
-#include "shared/net/failures.hpp"
-
 namespace holdfast::cli {
 
 // Matches the text of libcurl and OpenSSL only: the other side's alert, or the local verification of its certificate.
 bool is_about_certificates(const protection::MemberResult& result) {
     if (result.ok || result.status != 0) return false;
-    const std::string reason = net::failure_reason(result.problem);
+    const std::string& reason = result.connection_problem;
     return reason.find("alert") != std::string::npos || reason.find("certificate") != std::string::npos;
 }
 
@@ -29,6 +27,7 @@ std::vector<ProtectorProbe> probe_protectors(const protection::Cluster& cluster,
         seen.latency_ms = to_ms(reply.latency);
         if (!reply.ok) {
             seen.problem = reply.problem;
+            seen.reason = reply.connection_problem.empty() ? reply.problem : reply.connection_problem;
             seen.tls_failed = is_about_certificates(reply);
             seen.elsewhere = reply.invalid();
             seen.waits_to_rejoin = reply.status == kUnavailableStatus;

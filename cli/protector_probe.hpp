@@ -15,6 +15,7 @@ struct ProtectorProbe {
     std::string member;
     std::optional<protection::StatusAnswer> answer;
     std::string problem;     // why there is no response
+    std::string reason{};    // the same without the request's method and URL
     bool tls_failed{false};  // it runs, but the TLS handshake failed, so its state is unknown
     // It responds as a member of another cluster: the previous or next one, during a membership change.
     bool elsewhere{false};

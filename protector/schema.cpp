@@ -5,6 +5,7 @@
 #include "protector/facts.hpp"
 #include "protector/recovery/stored_clusters.hpp"
 #include "protector/rows.hpp"
+#include "shared/protection/reports/error_message.hpp"
 
 namespace holdfast::protector {
 
@@ -75,12 +76,13 @@ Result<void> migrate(sqlite3* database, std::uint64_t version, const Identity& i
     return execute(database, "COMMIT");
 }
 
-Result<void> check_same(sqlite3* database, const std::string& file, const char* name, const std::string& ours) {
+Result<void> check_same(sqlite3* database, const std::string& file, const char* name, const std::string& ours,
+                        const std::string& advice = {}) {
     const auto theirs = get_meta(database, name);
     if (!theirs) return unusable(file, theirs.error());
     if (theirs.value() == ours) return success();
-    return failure(ErrorCode::kRefused,
-                   "the database " + file + " belongs to another " + name + ": '" + theirs.value() + "', not '" + ours + "'");
+    return failure(ErrorCode::kRefused, "the database " + file + " belongs to another " + name + ": '" + theirs.value() +
+                                            "', not '" + ours + "'" + (advice.empty() ? "" : ". " + advice));
 }
 
 Result<std::uint64_t> read_version(sqlite3* database, const std::string& file) {
@@ -162,7 +164,8 @@ Result<void> make_schema(sqlite3* database, const Identity& identity) {
 Result<Memory> claim_database(sqlite3* database, const std::string& file, const Identity& identity, bool may_change) {
     HOLDFAST_TRY(const std::uint64_t version, read_version(database, file));
     HOLDFAST_TRY(check_same(database, file, "node_id", identity.node_id));
-    HOLDFAST_TRY(check_same(database, file, "genesis_validators_root", to_hex(identity.cluster.chain.genesis_validators_root)));
+    HOLDFAST_TRY(check_same(database, file, "genesis_validators_root", to_hex(identity.cluster.chain.genesis_validators_root),
+                            protection::kNetworkChangeAdvice));
     if (version < static_cast<std::uint64_t>(kSchemaVersion)) {
         if (const auto done = migrate(database, version, identity); !done) return unusable(file, done.error());
     }

@@ -89,7 +89,7 @@ Problems check_history(const KeySource& options, const std::vector<PublicKey>& k
     if (has_file) {
         Result<History> read = read_history(options.history, options.connection.cluster.chain);
         if (!read) {
-            const bool is_foreign = read.error().message.find("is for another chain") != std::string::npos;
+            const bool is_foreign = read.error().cause == ErrorCause::kOtherChain;
             return {"slashing-protection-file: " + read.error().message + (is_foreign ? ". " : "") +
                     (is_foreign ? kNetworkChangeAdvice : "")};
         }

@@ -8,7 +8,6 @@
 #include "cli/request_loop.hpp"
 #include "healthcheck/endpoint.hpp"
 #include "shared/base/json_reader.hpp"
-#include "shared/net/failures.hpp"
 
 namespace holdfast::cli {
 
@@ -65,7 +64,7 @@ Error InstanceClient::explain(const Error& error) const {
     if (error.code == ErrorCode::kNobodyThere) {
         return failure(error.code, "nothing is listening on " + address_.socket + ": the instance is not running");
     }
-    return failure(error.code, address_.socket + ": " + net::failure_reason(error.message));
+    return failure(error.code, address_.socket + ": " + without_context(error));
 }
 
 Result<net::HttpResponse> InstanceClient::send(net::HttpRequest request, Duration limit) {

@@ -50,9 +50,9 @@ std::string next_steps(const Layout& layout, const std::string& instance) {
     const std::string holdfast = layout.is_system() ? "sudo holdfast" : "holdfast";
     const std::string root = layout.is_system() ? "" : " --root " + shell_word(layout.root.string());
     const std::string check = "  Find problems:    " + holdfast + " check" + root + "\n";
-    if (instance.empty()) return "Next steps\n" + check;
+    if (instance.empty()) return std::string{kNextStepsHeading} + "\n" + check;
     const std::string socket = layout.is_system() ? "" : " --socket " + shell_word(layout.socket_of(instance).string());
-    std::string text = "Next steps\n  Your validators:  " + holdfast + " validators" + socket +
+    std::string text = std::string{kNextStepsHeading} + "\n  Your validators:  " + holdfast + " validators" + socket +
                        "\n  Status:           " + holdfast + " status" + socket + "\n" + check;
     const std::string address = status_page_address(layout, instance);
     if (address.find(':') == std::string::npos) return text;

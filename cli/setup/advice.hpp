@@ -8,6 +8,9 @@
 
 namespace holdfast::cli {
 
+// Protocol: setup over ssh hides the other machine's output from this line on.
+inline constexpr const char* kNextStepsHeading = "Next steps";
+
 // Covers the deployments that setup creates: one machine, or a pair with three or four protectors on separate machines.
 [[nodiscard]] std::string describe_fault_tolerance(std::size_t protectors);
 

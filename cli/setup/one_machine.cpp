@@ -150,11 +150,7 @@ Result<void> OneMachine::make_cluster(const SetupInputs& inputs) const {
 Result<void> OneMachine::fill_protector(const std::string& history) const {
     std::error_code error;
     const bool existed = fs::exists(layout_.database(), error);
-    const Result<void> filled = fill_first_protector(layout_, kFirstMember, kFirstOperator, history);
-    // Only the protector can read its database, so this is its message.
-    if (!filled && filled.error().message.find("another genesis_validators_root") != std::string::npos)
-        return failure(filled.error().code, layout_.database().string() + " is for another network. " + kNetworkChangeAdvice);
-    HOLDFAST_TRY(filled);
+    HOLDFAST_TRY(fill_first_protector(layout_, kFirstMember, kFirstOperator, history));
     print_format("%s the slashing-protection database%s\n", existed ? "Kept" : "Created",
                  history.empty() ? "" : ", and imported the slashing-protection file");
     return success();

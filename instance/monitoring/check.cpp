@@ -113,11 +113,8 @@ Task<std::vector<ValidatorIndex>> print_keys(beacon::BeaconNodes& nodes, std::ve
     co_return some;
 }
 
-// "status 400: not enabled" of a sentence that names node and path first.
-std::string without_place(const std::string& message) {
-    const std::size_t status = message.find(beacon::kStatusPrefix);
-    return status == std::string::npos ? message : message.substr(status);
-}
+// For a response, "status 400: not enabled" without the node and the path.
+std::string without_place(const Error& error) { return error.http_status == 0 ? error.message : without_context(error); }
 
 void print_survey(const std::vector<NodeReport>& reports, CheckReport& out) {
     out << "beacon API support\n";
@@ -128,7 +125,7 @@ void print_survey(const std::vector<NodeReport>& reports, CheckReport& out) {
         if (report.lacks.empty()) out << head << "supports all required endpoints\n";
         for (const MissingAbility& lack : report.lacks) {
             const std::string helps = beacon::remedy(report.version, lack.ability, lack.error);
-            out << head << "lacks " << beacon::to_string(lack.ability) << " (" << without_place(lack.error.message) << ")"
+            out << head << "lacks " << beacon::to_string(lack.ability) << " (" << without_place(lack.error) << ")"
                 << (helps.empty() ? "" : ": " + helps) << "\n";
         }
     }

@@ -87,7 +87,7 @@ Error HttpLink::failed(std::string_view path, Error error) const {
 Error HttpLink::status_error(std::string_view path, const net::HttpResponse& response) const {
     // Before it is cut to a length that people read: half a secret would be left.
     const std::string said = describe_error(net::strike_out(response.body, secrets_));
-    std::string text = std::string{kStatusPrefix} + std::to_string(response.status) + (said.empty() ? "" : ": " + said);
+    std::string text = "status " + std::to_string(response.status) + (said.empty() ? "" : ": " + said);
     if (response.status == 403 && said.find("Host not authorized") != std::string::npos) {
         text += "; add the URL's host to Teku's --rest-api-host-allowlist";
     }

@@ -136,7 +136,7 @@ void NodeJudge::on_use(std::size_t node, const Result<void>& outcome) {
     // With a wrong system clock, every node rejects the requests of the instance on duty. The check `clock` reports that.
     const std::uint64_t its_slot = it.sync.head_slot.value + it.sync.distance;
     const bool other_time = its_slot + kAheadMax < now_.value || its_slot > now_.value + kAheadMax;
-    if (needed && other_time && outcome.error().message.find("status 400") != std::string::npos) return;
+    if (needed && other_time && outcome.error().http_status == 400) return;
     ++it.failed_uses;
     it.last_failure = outcome.error().message;
     judge(it);

@@ -21,13 +21,7 @@ bool has_line_end(std::string_view text) {
 }
 
 Error request_failure(const HttpRequest& request, ErrorCode code, std::string_view why) {
-    return failure(code, request.method + " " + redact_query(request.url) + ": " + std::string{why});
-}
-
-std::string failure_reason(std::string_view message) {
-    const std::size_t url = message.find("://");
-    const std::size_t end = url == std::string_view::npos ? url : message.find(": ", url);
-    return std::string{end == std::string_view::npos ? message : message.substr(end + 2)};
+    return with_context(request.method + " " + redact_query(request.url), failure(code, std::string{why}));
 }
 
 std::string no_connection(int number) { return "no connection: " + lower(std::generic_category().message(number)); }

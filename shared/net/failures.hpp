@@ -17,10 +17,8 @@ namespace holdfast::net {
 // `certificate_problem`, and the CLI of 0.2.0 takes the path from it.
 inline constexpr char kTlsFileQuote = '\'';
 
-// "GET http://node:5052/eth/v1/node/version: why", without credentials and query.
+// "GET http://node:5052/eth/v1/node/version: why", without credentials and query. without_context() returns `why`.
 [[nodiscard]] Error request_failure(const HttpRequest& request, ErrorCode code, std::string_view why);
-// The `why` of such an error; the whole message of any other.
-[[nodiscard]] std::string failure_reason(std::string_view message);
 // `number` is an errno value.
 [[nodiscard]] std::string no_connection(int number);
 [[nodiscard]] ErrorCode no_connection_code(int number);

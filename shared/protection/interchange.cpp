@@ -85,8 +85,9 @@ private:
                                                     "', but this program supports only version " + std::string{kFormatVersion});
         }
         if (*root_ == genesis_validators_root) return success();
-        return failure(ErrorCode::kRefused, "the file is for another chain: its genesis_validators_root is " + to_hex(*root_) +
-                                                ", not " + to_hex(genesis_validators_root));
+        return failure(ErrorCode::kRefused, ErrorCause::kOtherChain,
+                       "the file is for another chain: its genesis_validators_root is " + to_hex(*root_) + ", not " +
+                           to_hex(genesis_validators_root));
     }
 
     // One validator may come several times, and its pubkey after its messages.

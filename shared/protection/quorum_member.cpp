@@ -97,12 +97,10 @@ Task<Result<std::string>> QuorumMember::send(Question question, SteadyTime deadl
 // "stale: ..." is what one that doesn't vote answers to whatever needs its vote: it is there, and has said its state.
 void QuorumMember::note_idling(const net::HttpResponse& response) {
     if (response.status != kServiceUnavailable) return;
-    const std::string sentence = sentence_of(response.body);
-    for (const std::string_view state : {kStateStarting, kStateStale, kStateStalled}) {
-        if (!sentence.starts_with(state_message(state, ""))) continue;
-        idles_ = true;
-        status_.state = state;
-    }
+    const std::string_view state = idle_state_in(sentence_of(response.body));
+    if (state.empty()) return;
+    idles_ = true;
+    status_.state = state;
 }
 
 Result<void> QuorumMember::check_node(const std::string& node) {

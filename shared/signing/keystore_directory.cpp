@@ -235,12 +235,14 @@ void open_wallet(const FoundKey& wallet, std::vector<Item>& items, KeyVault& vau
     }
 }
 
-std::vector<std::string> find_problems(const std::vector<Item>& items, bool refuse_doubles) {
+// `password_advice` follows the first wrong password.
+std::vector<std::string> find_problems(const std::vector<Item>& items, bool refuse_doubles, std::string password_advice) {
     std::vector<std::string> problems;
     std::unordered_map<PublicKey, const Item*> seen;
     for (const Item& item : items) {
         if (!item.decrypted) {
             problems.push_back(item.decrypted.error().message);
+            if (item.decrypted.error().code == ErrorCode::kRefused) problems.back() += std::exchange(password_advice, {});
             continue;
         }
         const auto [first, is_new] = seen.emplace(item.key, &item);
@@ -344,11 +346,8 @@ Result<KeystoreLoad> open_all(const KeyFolder& folder, const KeystoreSource& sou
         if (source.on_wrong_password && !item.decrypted && item.decrypted.error().code == ErrorCode::kRefused)
             source.on_wrong_password(*item.found);
     }
-    problems = find_problems(items, doubles == Doubles::kRefuse);
-    const auto wrong = std::ranges::find_if(
-        problems, [](const std::string& problem) { return problem.find(": wrong password (") != std::string::npos; });
-    if (wrong != problems.end() && !source.password_file.empty())
-        *wrong += "; omit --password-file if the key folder has its own passwords";
+    const char* advice = source.password_file.empty() ? "" : "; omit --password-file if the key folder has its own passwords";
+    problems = find_problems(items, doubles == Doubles::kRefuse, advice);
     if (!problems.empty()) return failure(ErrorCode::kInvalidArgument, join_lines(problems));
     KeystoreLoad load;
     keep(items, vault, folder, load);

@@ -9,7 +9,6 @@
 #include "cli/setup/maintenance/machine_address.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "shared/base/json_tree.hpp"
-#include "shared/net/failures.hpp"
 #include "shared/net/url.hpp"
 #include "shared/protection/admin/link_probe.hpp"
 #include "shared/protection/admin/own_files.hpp"
@@ -57,7 +56,7 @@ public:
         if (!cluster_.tls() || cluster_.members.size() == 1 || cluster_.member(own_) == nullptr) return {};
         for (const ProtectorProbe& probe : view_.query()) {
             if (probe.responds()) running_.insert(probe.member);
-            const std::string problem = probe.responds() ? "" : net::failure_reason(probe.problem);
+            const std::string problem = probe.responds() ? "" : probe.reason;
             results_.push_back({own_, {probe.member, cluster_.member(probe.member)->url, problem}});
         }
         const bool control_works = test_control_ports();
@@ -130,8 +129,7 @@ private:
     void ask(const std::string& source, const std::string& url, bool is_control) {
         const Result<std::vector<LinkProbe>> links = fetch(url);
         if (!links) {
-            const std::string text =
-                machine_text(source) + " does not test its links: " + net::failure_reason(links.error().message);
+            const std::string text = machine_text(source) + " does not test its links: " + without_context(links.error());
             if (std::ranges::count(faults_, text, &LinkFault::text) == 0)
                 faults_.push_back({LinkFault::Kind::kUntested, source, text});
             return;

@@ -91,8 +91,8 @@ Result<bool> change_local_nodes(const Layout& layout, Services& services, const 
     const bool running = status && (status.value().health.on_duty || status.value().health.performance);
     if (running) {
         Result<bool> changed = change_nodes_at(local.address, local.part, change);
-        if (changed || changed.error().message.find("is on another chain") == std::string::npos) return changed;
-        // The instance says the same of a node that only knows another fork, and recommends --force.
+        if (changed || changed.error().code != ErrorCode::kRefused) return changed;
+        // The instance may recommend --force, which does not help with a node on another chain.
         std::vector<std::string> urls = change.nodes;
         urls.insert(urls.end(), change.add.begin(), change.add.end());
         HOLDFAST_TRY(check_same_chain(local, probe_nodes(urls, std::chrono::seconds{5})));

@@ -6,6 +6,7 @@
 
 #include "cli/ask.hpp"
 #include "cli/command.hpp"
+#include "cli/setup/advice.hpp"
 #include "cli/setup/remote/receive_protocol.hpp"
 #include "cli/setup/remote/ssh_command.hpp"
 #include "shared/base/program.hpp"
@@ -108,7 +109,7 @@ Result<void> RemoteMachine::read_output(const Prompter& prompter) {
             continue;
         }
         // The sender prints one conclusion for all machines.
-        if (line == "Next steps") login_.hides_output = true;
+        if (line == kNextStepsHeading) login_.hides_output = true;
         if (!login_.hides_output) print_machine_line(name(), line);
         login_.last_line = line;
     }

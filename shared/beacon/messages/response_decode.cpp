@@ -32,11 +32,11 @@ Result<void> refuse_optimistic(const Json::Value& root) {
 }
 
 Result<void> refuse_optimistic(bool optimistic) {
-    if (optimistic) return failure(ErrorCode::kUnavailable, std::string{kOptimisticMessage});
+    if (optimistic) return failure(ErrorCode::kUnavailable, ErrorCause::kOptimistic, std::string{kOptimisticMessage});
     return success();
 }
 
-bool is_optimistic(const Error& error) { return error.message.ends_with(kOptimisticMessage); }
+bool is_optimistic(const Error& error) { return error.cause == ErrorCause::kOptimistic; }
 
 Error at_element(std::size_t i, Error error) { return with_context("element " + std::to_string(i), std::move(error)); }
 

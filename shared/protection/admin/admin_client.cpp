@@ -71,9 +71,11 @@ Task<bool> AdminClient::attempt(Round& round, std::size_t index, std::size_t& ne
             request.timeout ? std::min(attempt_ends, round.clock.steady() + *request.timeout) : attempt_ends;
         net::HttpRequest message = round.http_request(index, request);
         result.status = 0;
+        result.connection_problem.clear();
         const Result<net::HttpResponse> response = co_await round.http.send(std::move(message), deadline);
         if (!response) {
             result.problem = response.error().message;
+            result.connection_problem = without_context(response.error());
             co_return is_unavailable(response.error().code) || response.error().code == ErrorCode::kTimeout;
         }
         result.status = response.value().status;

@@ -35,6 +35,8 @@ struct MemberResult {
     std::string problem{};  // empty if `ok`
     int status{0};          // HTTP status of the last attempt; 0 without a response
     Duration latency{};     // of the last attempt
+    // Without a response: `problem` without the request's method and URL.
+    std::string connection_problem{};
 
     // It responded, but not as this member of this cluster should.
     [[nodiscard]] bool invalid() const { return !ok && status == 200; }

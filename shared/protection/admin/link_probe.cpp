@@ -5,7 +5,6 @@
 
 #include "shared/base/json_writer.hpp"
 #include "shared/base/task_group.hpp"
-#include "shared/net/failures.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/net/peer_certificates.hpp"
 #include "shared/net/url.hpp"
@@ -26,7 +25,7 @@ Task<void> probe_link(std::shared_ptr<LinkRound> round, std::size_t index, Stead
     request.url = link.url + "/healthz";
     const Result<net::HttpResponse> response = co_await round->http->send(std::move(request), deadline);
     if (!response) {
-        link.problem = net::failure_reason(response.error().message);
+        link.problem = without_context(response.error());
         link.refused = response.error().code == ErrorCode::kNobodyThere;
     } else if (response.value().status == 403 && response.value().body.find(net::kReplacedMachine) != std::string::npos) {
         link.problem = "its certificate " + std::string{net::kReplacedMachine};

@@ -22,4 +22,11 @@ std::string state_message(std::string_view state, std::string_view detail) {
     return std::string{state}.append(kStateSeparator).append(detail);
 }
 
+std::string_view idle_state_in(std::string_view message) {
+    for (const std::string_view state : {kStateStarting, kStateStale, kStateStalled}) {
+        if (message.starts_with(state_message(state, ""))) return state;
+    }
+    return {};
+}
+
 }  // namespace holdfast::protection

@@ -4,7 +4,6 @@
 
 #include "shared/base/log.hpp"
 #include "shared/beacon/messages/response_decode.hpp"
-#include "shared/net/failures.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/remote/signer_responses.hpp"
 
@@ -81,7 +80,8 @@ Task<Result<net::HttpResponse>> RemoteSigner::send(net::HttpClient& http, std::s
     if (response) co_return response;
     Error error = std::move(response).error();
     // Strip the method and URL, which would make each key's error count as a distinct one.
-    error.message = net::failure_reason(error.message);
+    error.message = without_context(error);
+    error.context_size = 0;
     if (error.code == ErrorCode::kTimeout) error.message = "no response in time";
     error.message = net::strike_out(std::move(error.message), secrets_);
     co_return error;
