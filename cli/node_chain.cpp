@@ -26,7 +26,7 @@ Task<Result<NodeChain>> request_chain(beacon::BeaconNode& node, SteadyTime deadl
     co_return chain;
 }
 
-bool is_node_url(std::string_view chain) { return chain.starts_with("http://") || chain.starts_with("https://"); }
+bool is_node_url(std::string_view chain) { return net::Url{chain}.is_http_or_https(); }
 
 Result<NodeChain> fetch_node_chain(const std::string& url) {
     HOLDFAST_TRY(net::check_url(url));

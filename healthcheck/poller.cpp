@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "shared/net/url.hpp"
+
 namespace holdfast::healthcheck {
 
 namespace {
@@ -36,7 +38,7 @@ Poll useless_answer(std::string why) {
 
 Poller::Poller(Clock& clock, net::HttpClient& http, std::string url, Duration interval, Duration timeout, OnPoll on_poll)
     : clock_{clock}, http_{http}, url_{std::move(url)}, schedule_{interval}, timeout_{timeout}, on_poll_{std::move(on_poll)} {
-    while (url_.ends_with('/')) url_.pop_back();
+    url_ = net::without_trailing_slashes(url_);
     url_ += "/healthz";
 }
 

@@ -6,6 +6,8 @@
 #include <array>
 #include <cctype>
 
+#include "shared/base/text.hpp"
+#include "shared/net/url.hpp"
 #include "simulator/attestation_json.hpp"
 #include "simulator/merkle.hpp"
 
@@ -141,15 +143,9 @@ Result<std::vector<Result<BuilderPreferencesEntry>>> read_builder_preferences(co
 }
 
 std::string default_auth_data(const std::string& url) {
-    const std::size_t scheme = url.find("://");
-    if (scheme == std::string::npos) return {};
-    std::string host = url.substr(scheme + 3);
-    host = host.substr(0, host.find_first_of("/?#"));
-    if (const std::size_t user = host.rfind('@'); user != std::string::npos) host = host.substr(user + 1);
-    if (host.starts_with('[')) return compressed_ipv6(host.substr(1, host.find(']') - 1));
-    host = host.substr(0, host.find(':'));
-    std::ranges::transform(host, host.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-    return host;
+    const net::Url parts{url};
+    if (!parts.has_scheme()) return {};
+    return parts.host_and_port().starts_with('[') ? compressed_ipv6(std::string{parts.host()}) : lower(parts.host());
 }
 
 std::optional<std::string> fault_of(const BuilderAddress& address, Slot slot) {

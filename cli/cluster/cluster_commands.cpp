@@ -5,6 +5,7 @@
 #include <set>
 
 #include "cli/text_table.hpp"
+#include "shared/net/url.hpp"
 
 namespace holdfast::cli {
 
@@ -49,7 +50,7 @@ std::vector<ClusterMember> parse_members(const std::vector<std::string>& texts, 
             continue;
         }
         std::string url = text.substr(equals + 1);
-        while (url.ends_with('/')) url.pop_back();
+        url = net::without_trailing_slashes(url);
         members.push_back({text.substr(0, equals), std::move(url)});
     }
     return members;
@@ -107,7 +108,7 @@ std::string copy_table(const ClusterFolder& folder, const Cluster& cluster, cons
         const bool archived = folder.is_archived(machine.name);
         table.add(
             {archived ? path + ".tar.gz" : path + "/*",
-             member != nullptr ? host_of(member->url) : "the machine of " + protection::common_name(machine.role, machine.name),
+             member != nullptr ? net::host_of(member->url) : "the machine of " + protection::common_name(machine.role, machine.name),
              archived ? "/etc/holdfast/ (tar --extract --strip-components=1)" : "/etc/holdfast/"});
     }
     return table.text();

@@ -9,6 +9,7 @@
 #include "cli/shell_word.hpp"
 #include "cli/spawn.hpp"
 #include "shared/base/file.hpp"
+#include "shared/net/url.hpp"
 
 namespace holdfast::cli {
 
@@ -57,14 +58,6 @@ Result<void> run_tar(std::vector<std::string> words) {
 }
 
 }  // namespace
-
-std::string host_of(const std::string& url) {
-    const std::size_t scheme = url.find("://");
-    if (scheme == std::string::npos) return {};
-    const std::string rest = url.substr(scheme + 3);
-    if (rest.starts_with('[')) return rest.substr(1, rest.find(']') - 1);
-    return rest.substr(0, rest.find(':'));
-}
 
 bool ClusterFolder::is_archived(const std::string& name) const { return fs::exists(folder_ / (name + kArchiveEnd)); }
 
@@ -167,7 +160,7 @@ Result<void> ClusterFolder::equip(const Machine& machine, WallTime now, int days
     HOLDFAST_TRY(const Cluster cluster, this->cluster());
     HOLDFAST_TRY(const Credential authority, this->authority());
     const protection::ClusterMember* member = machine.role == Role::kMember ? cluster.member(machine.name) : nullptr;
-    const std::string host = member == nullptr ? machine.host : host_of(member->url);
+    const std::string host = member == nullptr ? machine.host : net::host_of(member->url);
     HOLDFAST_TRY(
         const Credential made,
         issue(authority, {protection::common_name(machine.role, machine.name), host, machine.also, machine.replaced_keys}, now,

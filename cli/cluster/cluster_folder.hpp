@@ -75,7 +75,4 @@ private:
     Result<void> unpack(const std::string& name) const;
 };
 
-// Of "https://10.0.0.1:7701": the address or name, an IPv6 address without brackets.
-[[nodiscard]] std::string host_of(const std::string& url);
-
 }  // namespace holdfast::cli

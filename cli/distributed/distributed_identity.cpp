@@ -153,7 +153,7 @@ int run_distributed_identity(const Words& words) {
     set.check_with([&options](Problems& problems) {
         if (const auto good = check_fault_model(options.fault_model); !good) problems.push_back(good.error().message);
         if (!options.listen.empty()) {
-            const bool tls = options.urls.empty() || options.urls.front().starts_with("https://");
+            const bool tls = options.urls.empty() || net::Url{options.urls.front()}.is_https();
             const auto good = distributed::parse_listen_address(options.listen, tls);
             if (!good) problems.push_back(good.error().message);
         }

@@ -18,10 +18,9 @@ constexpr const char* kLoopbackHost = "127.0.0.1";
 }  // namespace
 
 Result<void> check_link_url(std::string& url) {
-    while (url.ends_with('/')) url.pop_back();
+    url = net::without_trailing_slashes(url);
     HOLDFAST_TRY(net::check_server_url(url));
-    const std::string origin = url.substr(url.find("://") + 3);
-    if (origin.rfind(':') != std::string::npos && !origin.ends_with(']')) return success();
+    if (net::Url{url}.has_port()) return success();
     return failure(ErrorCode::kInvalidArgument, "'" + url + "' has no port; use for example " + url + ":3610");
 }
 

@@ -73,7 +73,7 @@ void InstanceOptions::declare(OptionSet& set, bool several) {
 Result<std::vector<InstanceAddress>> InstanceOptions::addresses() const {
     std::vector<InstanceAddress> all;
     for (std::string url : urls) {
-        while (url.ends_with('/')) url.pop_back();
+        url = net::without_trailing_slashes(url);
         all.push_back({net::redact(url), url, {}, tls});
     }
     if (!all.empty()) return all;

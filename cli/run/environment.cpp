@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "cli/run_directory.hpp"
+#include "shared/net/url.hpp"
 
 namespace holdfast::cli {
 
@@ -27,7 +28,8 @@ std::string option_of_variable(std::string_view variable) {
 
 // A Service named holdfast-protector sets HOLDFAST_PROTECTOR_PORT=tcp://10.0.0.11:7701.
 bool is_service_address(std::string_view value) {
-    return value.starts_with("tcp://") || value.starts_with("udp://") || value.starts_with("sctp://");
+    const std::string_view scheme = net::Url{value}.scheme();
+    return scheme == "tcp" || scheme == "udp" || scheme == "sctp";
 }
 
 bool is_service_variable(std::string_view variable) {

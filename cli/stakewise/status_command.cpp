@@ -25,7 +25,7 @@ public:
     // `named`: the user gave the URLs. Otherwise programs that have never responded are hidden.
     View(const std::vector<std::string>& urls, bool named) : named_{named} {
         for (std::string url : urls) {
-            while (url.ends_with('/')) url.pop_back();
+            url = net::without_trailing_slashes(url);
             clients_.emplace_back(InstanceAddress{net::redact(url), url, {}, {}});
             seen_.push_back({net::redact(url), {}, {}});
         }

@@ -6,6 +6,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/net/browser_guard.hpp"
+#include "shared/net/endpoint.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::distributed {
@@ -20,10 +21,9 @@ constexpr Duration kWindow = std::chrono::seconds{10};
 constexpr std::size_t kRequestsMax = 400;  // per peer and window; four times an honest peer's rate
 constexpr std::uint16_t kFallbackPortOffset = 1000;
 
-std::string fallback_url(const std::string& url) {
-    const std::string host = net::host_of(url);
-    return url.substr(0, url.find("://")) + "://" + (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" +
-           std::to_string(fallback_port(net::port_of(url)));
+std::string fallback_url(const std::string& text) {
+    const net::Url url{text};
+    return std::string{url.scheme()} + "://" + net::Endpoint{std::string{url.host()}, fallback_port(url.port())}.text();
 }
 
 }  // namespace

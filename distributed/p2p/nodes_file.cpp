@@ -83,12 +83,12 @@ private:
             return {};
         }
         for (std::string& url : urls) {
-            while (url.ends_with('/')) url.pop_back();
+            url = net::without_trailing_slashes(url);
             if (const auto good = net::check_server_url(url); !good) {
                 report("url", good.error().message);
                 return {};
             }
-            if (url.starts_with("https://") != urls.front().starts_with("https://"))
+            if (net::Url{url}.is_https() != net::Url{urls.front()}.is_https())
                 report("url", "both URLs must use the same scheme");
             // Both machines of a pair have the same files, so they listen on the same port.
             if (net::port_of(url) != net::port_of(urls.front())) report("url", "both URLs must have the same port");

@@ -26,6 +26,7 @@
 #include "shared/base/config.hpp"
 #include "shared/base/result.hpp"
 #include "shared/net/endpoint.hpp"
+#include "shared/net/url.hpp"
 
 namespace holdfast::distributed {
 
@@ -43,7 +44,7 @@ struct ClusterNode {
     // Crash fault model: the QBFT quorum is a majority instead of two thirds.
     bool crashes_only{false};
     friend bool operator==(const ClusterNode&, const ClusterNode&) = default;
-    [[nodiscard]] bool tls() const { return !urls.empty() && urls.front().starts_with("https://"); }
+    [[nodiscard]] bool tls() const { return !urls.empty() && net::Url{urls.front()}.is_https(); }
 };
 
 // The common name of a node's certificate: "node/2".

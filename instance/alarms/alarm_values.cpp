@@ -18,7 +18,7 @@ Result<void> check_alarm_url(const std::string& name, const std::string& item) {
     if (item.size() > kAlarmUrlBytesMax) return failure(ErrorCode::kInvalidArgument, "the URL is longer than 4096 bytes");
     // Other errors show what they take for the host, which in such a text may be the secret.
     const std::string url = name == keymanager::kNotifyOption ? item.substr(item.rfind(' ') + 1) : item;
-    if (!url.starts_with("https://") && !url.starts_with("http://"))
+    if (!net::Url{url}.is_http_or_https())
         return failure(ErrorCode::kInvalidArgument, "expected a whole URL that begins with https:// or http://");
     if (name != keymanager::kNotifyOption) return net::check_url(item);
     HOLDFAST_TRY(parse_receiver(item));

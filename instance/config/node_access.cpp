@@ -26,11 +26,6 @@ std::string trimmed(std::string_view text) {
     return std::string{text.substr(first, text.find_last_not_of(kBlanks) - first + 1)};
 }
 
-std::string without_trailing_slashes(std::string url) {
-    while (url.ends_with('/')) url.pop_back();
-    return url;
-}
-
 // The options for one kind of server.
 struct AccessOptions {
     std::string one;  // the prefix of the option names, such as "beacon-node"
@@ -52,20 +47,20 @@ struct ScopedItem {
 Result<ScopedItem> read_item(const std::string& item, const AccessOptions& options) {
     const std::vector<std::string>& urls = options.urls;
     ScopedItem result;
-    const bool one = item.starts_with("http://") || item.starts_with("https://");
+    const bool one = net::Url{item}.is_http_or_https();
     if (!one) {
         result.value = trimmed(item);
         for (std::size_t i = 0; i < urls.size(); ++i) result.nodes.push_back(i);
         return result;
     }
     const auto end = std::min(item.find_first_of(kBlanks), item.size());
-    const std::string url = without_trailing_slashes(item.substr(0, end));
+    const std::string url = net::without_trailing_slashes(item.substr(0, end));
     result.value = trimmed(item.substr(end));
     if (result.value.empty()) {
         return failure(ErrorCode::kInvalidArgument, "expected a space and a value after " + net::redact(url));
     }
     for (std::size_t i = 0; i < urls.size(); ++i) {
-        if (without_trailing_slashes(urls[i]) == url || net::origin(urls[i]) == url) result.nodes.push_back(i);
+        if (net::without_trailing_slashes(urls[i]) == url || net::origin(urls[i]) == url) result.nodes.push_back(i);
     }
     if (!result.nodes.empty()) return result;
     return failure(ErrorCode::kInvalidArgument, net::redact(url) + " is not one of the " + options.all);

@@ -51,7 +51,7 @@ Result<NodeChange> parse_node_change(std::string_view json) {
 }
 
 bool same_node(std::string_view url, std::string_view other) {
-    return url.substr(0, url.find_last_not_of('/') + 1) == other.substr(0, other.find_last_not_of('/') + 1);
+    return net::without_trailing_slashes(url) == net::without_trailing_slashes(other);
 }
 
 Result<NodeList> changed_list(const NodeList& list, const NodeChange& change) {
@@ -60,7 +60,7 @@ Result<NodeList> changed_list(const NodeList& list, const NodeChange& change) {
         // Status and checks show only HOST:PORT.
         std::erase_if(result.urls, [&](const std::string& url) {
             const std::string origin = net::origin(url);
-            return same_node(url, gone) || same_node(origin, gone) || origin.ends_with("://" + gone);
+            return same_node(url, gone) || same_node(origin, gone) || net::Url{url}.host_and_port() == gone;
         });
     }
     for (const std::string& added : change.add) {

@@ -7,6 +7,7 @@
 #include "healthcheck/drift.hpp"
 #include "instance/config/node_access.hpp"
 #include "shared/net/common_options.hpp"
+#include "shared/net/url.hpp"
 #include "shared/signing/arithmetic.hpp"
 
 namespace holdfast::instance {
@@ -283,7 +284,7 @@ OptionSet make_options(Settings& settings) {
                         "log-level", "check"});
     options.record_sources_in(settings.option_sources);
     options.check_with([&settings](Problems& problems) {
-        while (settings.primary_url.ends_with('/')) settings.primary_url.pop_back();
+        settings.primary_url = net::without_trailing_slashes(settings.primary_url);
         std::ranges::move(read_cluster(settings), std::back_inserter(problems));
         settings.configured_nodes = settings.node_list();
         if (const Result<NodeList> nodes = read_stored_nodes(settings.data_dir, settings.configured_nodes); nodes) {

@@ -27,18 +27,12 @@ using Problems = std::vector<std::string>;
 
 constexpr std::size_t kSocketPathMax = 107;  // sockaddr_un
 
-// A slash at the end makes no other URL.
-std::string without_slash(std::string url) {
-    while (url.ends_with('/')) url.pop_back();
-    return url;
-}
-
 void check_urls(const std::string& name, const std::vector<std::string>& urls, Problems& problems) {
     std::set<std::string> seen;
     for (const std::string& url : urls) {
         const Result<void> valid = net::check_url(url);
         if (!valid) problems.push_back(name + ": " + valid.error().message);
-        if (!seen.insert(without_slash(url)).second) problems.push_back(name + ": " + net::redact(url) + " is listed twice");
+        if (!seen.insert(net::without_trailing_slashes(url)).second) problems.push_back(name + ": " + net::redact(url) + " is listed twice");
     }
 }
 
@@ -125,9 +119,9 @@ void check_cluster(const Settings& settings, Problems& problems) {
 
 void check_proposal_nodes(const Settings& settings, Problems& problems) {
     std::set<std::string> known;
-    for (const std::string& url : settings.beacon_nodes) known.insert(without_slash(url));
+    for (const std::string& url : settings.beacon_nodes) known.insert(net::without_trailing_slashes(url));
     for (const std::string& url : settings.proposal_nodes) {
-        if (known.contains(without_slash(url))) continue;
+        if (known.contains(net::without_trailing_slashes(url))) continue;
         problems.push_back("proposal-nodes: " + net::redact(url) + " is not listed in beacon-nodes");
     }
 }
@@ -237,7 +231,7 @@ void check_times(const Settings& settings, Problems& problems) {
 
 // Whether what is read there passes a network that anybody may write to.
 bool plain_over_network(const std::string& url) {
-    return url.starts_with("http://") && !net::check_server_url(net::origin(url));
+    return net::Url{url}.scheme() == "http" && !net::check_server_url(net::origin(url));
 }
 
 }  // namespace

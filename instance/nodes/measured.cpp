@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "shared/net/url.hpp"
+
 namespace holdfast::instance {
 
 namespace {
@@ -17,10 +19,8 @@ bool is_number(std::string_view segment) {
 }  // namespace
 
 std::string path_of(const std::string& url) {
-    const std::size_t scheme = url.find("://");
-    const std::size_t begin = url.find_first_of("/?", scheme == std::string::npos ? 0 : scheme + 3);
-    if (begin == std::string::npos || url[begin] == '?') return "/";
-    std::string path = url.substr(begin, url.find('?', begin) - begin);
+    std::string path{net::Url{url}.path()};
+    if (path.empty()) return "/";
     // What stands before may be a hosted node's key.
     const std::size_t api = path.rfind("/eth/v");
     if (api != std::string::npos) path.erase(0, api);

@@ -33,8 +33,7 @@ constexpr std::array kFormats{FormatName{"json", MessageFormat::kJson, ""},
                               FormatName{"slack", MessageFormat::kSlack, "hooks.slack-gov.com"}};
 
 MessageFormat format_of(const std::string& url) {
-    const std::string origin = net::origin(url);
-    const std::string host = origin.substr(origin.find("://") + 3);
+    const std::string_view host = net::Url{url}.host_and_port();
     const auto* const found =
         std::ranges::find_if(kFormats, [&](const FormatName& one) { return !one.host.empty() && host == one.host; });
     return found == kFormats.end() ? MessageFormat::kJson : found->format;

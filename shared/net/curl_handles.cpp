@@ -45,10 +45,7 @@ bool is_closed_by_peer(curl_socket_t socket) {
 
 }  // namespace
 
-std::string_view pool_origin(std::string_view url) {
-    const std::size_t scheme = url.find("://");
-    return url.substr(0, url.find_first_of("/?#", scheme == std::string_view::npos ? 0 : scheme + 3));
-}
+std::string_view pool_origin(std::string_view url) { return url.substr(0, url.size() - Url{url}.target().size()); }
 
 bool CurlHandle::connected() const { return socket != CURL_SOCKET_BAD && !is_closed_by_peer(socket); }
 
@@ -61,7 +58,7 @@ std::string name_to_resolve(std::string_view url, const HttpClientOptions& optio
 
 Duration connect_limit(std::string_view url, const HttpClientOptions& options) {
     const bool named = options.unix_socket.empty() && !is_ip_address(host_of(url));
-    return options.connect_timeout * (1 + (named ? 1 : 0) + (url.starts_with("https") ? 2 : 0));
+    return options.connect_timeout * (1 + (named ? 1 : 0) + (Url{url}.is_https() ? 2 : 0));
 }
 
 void detect_dead_peer(curl_socket_t socket, Duration connect_limit) {

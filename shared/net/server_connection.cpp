@@ -31,10 +31,10 @@ asio::const_buffer bytes(std::string_view text) { return {text.data(), text.size
 
 // "http://host/path" is allowed to servers as well (RFC 9112, section 3.2.2): the path alone.
 std::string_view origin_form(std::string_view target) {
-    const auto scheme = target.find("://");
-    if (target.starts_with('/') || scheme == std::string_view::npos) return target;
-    const auto path = target.find('/', scheme + 3);
-    return path == std::string_view::npos ? std::string_view{"/"} : target.substr(path);
+    if (target.starts_with('/')) return target;
+    const Url url{target};
+    if (!url.has_scheme()) return target;
+    return url.path().empty() ? std::string_view{"/"} : url.target();
 }
 
 // Nothing when the target is not a path.

@@ -1,8 +1,10 @@
 #include "shared/net/url.hpp"
 
 #include <arpa/inet.h>
+#include <curl/curl.h>
 
 #include <algorithm>
+#include <memory>
 
 namespace holdfast::net {
 
@@ -36,42 +38,30 @@ std::optional<std::string> decode(std::string_view text, bool plus_is_space) {
     return result;
 }
 
-bool port_is_number(std::string_view host) {
-    const auto colon = host.rfind(':');
-    if (host.empty() || colon == kNone.npos || host.back() == ']') return true;
-    const std::string_view port = host.substr(colon + 1);
-    if (port.empty() || port.size() > 5 || port.find_first_not_of("0123456789") != kNone.npos) return false;
-    return std::stoul(std::string{port}) <= 65535;
-}
+class CurlUrl {
+public:
+    explicit CurlUrl(const std::string& text)
+        : status_{handle_ ? curl_url_set(handle_.get(), CURLUPART_URL, text.c_str(), 0) : CURLUE_OUT_OF_MEMORY} {}
 
-struct Parts {
-    std::string_view scheme;  // "http://"
-    std::string_view user;    // "user:password@"
-    std::string_view host;    // with port
-    std::string_view rest;    // path, query, fragment
+    [[nodiscard]] CURLUcode status() const { return status_; }
+    [[nodiscard]] std::optional<std::uint16_t> port() const {
+        char* digits = nullptr;
+        if (status_ != CURLUE_OK || curl_url_get(handle_.get(), CURLUPART_PORT, &digits, 0) != CURLUE_OK) return std::nullopt;
+        const std::unique_ptr<char, decltype(&curl_free)> owner{digits, curl_free};
+        return static_cast<std::uint16_t>(std::stoul(digits));
+    }
+
+private:
+    std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> handle_{curl_url(), curl_url_cleanup};
+    CURLUcode status_;
 };
 
-Parts split(std::string_view url) {
-    Parts parts;
-    const auto scheme = url.find("://");
-    if (scheme != kNone.npos) {
-        parts.scheme = url.substr(0, scheme + 3);
-        url.remove_prefix(scheme + 3);
-    }
-    auto end = std::min(url.find_first_of("/?#"), url.size());
-    // A password with one of these signs, not escaped: no valid URL, but it must not end up in a log.
-    const bool has_user = url.substr(0, end).find('@') != kNone.npos;
-    if (!has_user && !port_is_number(url.substr(0, end)) && url.rfind('@') != kNone.npos) {
-        end = std::min(url.find_first_of("/?#", url.rfind('@')), url.size());
-    }
-    parts.rest = url.substr(end);
-    parts.host = url.substr(0, end);
-    const auto at = parts.host.rfind('@');
-    if (at != kNone.npos) {
-        parts.user = parts.host.substr(0, at + 1);
-        parts.host.remove_prefix(at + 1);
-    }
-    return parts;
+bool names_port(std::string_view host_and_port) {
+    return host_and_port.find(':') != kNone.npos && !host_and_port.ends_with(']');
+}
+
+std::optional<std::uint16_t> port_in(std::string_view host_and_port) {
+    return CurlUrl{std::string{"http://"}.append(host_and_port)}.port();
 }
 
 bool has_place_in_url(char c) { return c > ' ' && c != 0x7f && c != '"' && c != '<' && c != '>' && c != '\\'; }
@@ -85,97 +75,112 @@ bool is_loopback(std::string_view host) {
     return (valid && host.starts_with("127.")) || host == "::1" || host == "localhost";
 }
 
-// Where the port begins, with its colon; the end if there is none.
-std::size_t port_place(std::string_view host) {
-    const auto colon = host.rfind(':');
-    return colon == kNone.npos || host.back() == ']' ? host.size() : colon;
-}
-
 // Text in place of the port may be the beginning of a password, if the URL was cut off before its '@'.
-std::string redact_invalid(std::string_view url) {
-    const Parts parts = split(url);
-    const std::size_t colon = parts.host.find(':');
-    const bool may_be_password = parts.user.empty() && !parts.host.starts_with('[') && colon != kNone.npos &&
-                                 parts.host.find_first_not_of("0123456789", colon + 1) != kNone.npos;
-    return may_be_password ? std::string{parts.scheme}.append(parts.host.substr(0, colon)).append(":...") : redact(url);
+std::string redact_invalid(std::string_view text) {
+    const Url url{text};
+    const std::string_view host = url.host_and_port();
+    const std::size_t colon = host.find(':');
+    const bool may_be_password = url.credentials().empty() && !host.starts_with('[') && colon != kNone.npos &&
+                                 host.find_first_not_of("0123456789", colon + 1) != kNone.npos;
+    if (!may_be_password) return redact(text);
+    const std::string shown = url.origin();
+    return shown.substr(0, shown.size() - host.size() + colon) + ":...";
 }
 
 }  // namespace
 
-Result<void> check_url(std::string_view url) {
+Url::Url(std::string_view text) {
+    constexpr std::string_view kSeparator = "://";
+    // A separator in the path, the query or after a password is not the scheme's.
+    if (const std::size_t at = text.find(kSeparator); at < text.find_first_of("/?#@")) {
+        prefix_ = text.substr(0, at + kSeparator.size());
+        text.remove_prefix(prefix_.size());
+    }
+    const auto end_of_authority = [text](std::size_t from) { return std::min(text.find_first_of("/?#", from), text.size()); };
+    std::string_view authority = text.substr(0, end_of_authority(0));
+    // A password with an unescaped '/', '?' or '#' makes the URL invalid, but must not end up in a log.
+    const bool is_cut_password =
+        authority.find('@') == kNone.npos && text.find('@') != kNone.npos && names_port(authority) && !port_in(authority);
+    if (is_cut_password) authority = text.substr(0, end_of_authority(text.rfind('@')));
+    credentials_ = authority.substr(0, authority.rfind('@') + 1);
+    host_and_port_ = authority.substr(credentials_.size());
+    target_ = text.substr(authority.size());
+}
+
+std::string_view Url::host() const {
+    const std::string_view host = has_port() ? host_and_port_.substr(0, host_and_port_.rfind(':')) : host_and_port_;
+    return host.starts_with('[') && host.ends_with(']') ? host.substr(1, host.size() - 2) : host;
+}
+
+bool Url::has_port() const { return names_port(host_and_port_); }
+
+std::uint16_t Url::port() const {
+    constexpr std::uint16_t kHttpPort = 80;
+    constexpr std::uint16_t kHttpsPort = 443;
+    return port_in(host_and_port_).value_or(scheme() == "http" ? kHttpPort : kHttpsPort);
+}
+
+Result<void> check_url(std::string_view text) {
     const auto no = [&](std::string_view why) {
-        return failure(ErrorCode::kInvalidArgument, "'" + redact_invalid(url) + "' is not a usable URL: " + std::string{why});
+        return failure(ErrorCode::kInvalidArgument, "'" + redact_invalid(text) + "' is not a usable URL: " + std::string{why});
     };
-    if (!std::all_of(url.begin(), url.end(), has_place_in_url))
+    if (!std::all_of(text.begin(), text.end(), has_place_in_url))
         return no("it contains a space or another character that must be escaped");
-    const Parts parts = split(url);
-    if (parts.scheme != "http://" && parts.scheme != "https://") return no("it must begin with http:// or https://");
-    if (parts.user.find_first_of("/?#") != kNone.npos)
+    const Url url{text};
+    if (!url.is_http_or_https()) return no("it must begin with http:// or https://");
+    if (url.credentials().find_first_of("/?#@") + 1 < url.credentials().size())
         return no("its user name or password contains a character that must be escaped");
-    if (parts.host.empty() || parts.host.front() == ':') return no("it has no host");
-    if (!port_is_number(parts.host)) return no("its port is not a number up to 65535");
+    // libcurl would take the host from the path of "http:///path", and accepts a colon without a port.
+    if (url.host_and_port().empty() || url.host_and_port().starts_with(':')) return no("it has no host");
+    const CURLUcode status = CurlUrl{std::string{text}}.status();
+    if (status == CURLUE_BAD_PORT_NUMBER || url.host_and_port().ends_with(':')) return no("its port is not a number up to 65535");
+    if (status != CURLUE_OK) return no(curl_url_strerror(status));
     return success();
 }
 
-Result<void> check_server_url(std::string_view url) {
-    HOLDFAST_TRY(check_url(url));
-    const Parts parts = split(url);
-    if (!parts.user.empty() || !parts.rest.empty())
-        return failure(ErrorCode::kInvalidArgument, "'" + redact(url) + "' must contain only a scheme, host and port");
-    if (parts.scheme == "http://" && !is_loopback(host_of(url))) {
+Result<void> check_server_url(std::string_view text) {
+    HOLDFAST_TRY(check_url(text));
+    const Url url{text};
+    if (!url.credentials().empty() || !url.target().empty())
+        return failure(ErrorCode::kInvalidArgument, "'" + redact(text) + "' must contain only a scheme, host and port");
+    if (!url.is_https() && !is_loopback(url.host())) {
         return failure(ErrorCode::kInvalidArgument,
-                       "'" + std::string{url} + "' uses plain HTTP, which is allowed only on loopback; use https");
+                       "'" + std::string{text} + "' uses plain HTTP, which is allowed only on loopback; use https");
     }
     return success();
 }
 
-std::string host_of(std::string_view url) {
-    const std::string_view host = split(url).host;
-    std::string_view bare = host.substr(0, port_place(host));
-    if (bare.starts_with('[') && bare.ends_with(']')) bare = bare.substr(1, bare.size() - 2);
-    return std::string{bare};
-}
+std::string host_of(std::string_view url) { return std::string{Url{url}.host()}; }
 
-std::uint16_t port_of(std::string_view url) {
-    const Parts parts = split(url);
-    const std::string port{parts.host.substr(std::min(port_place(parts.host) + 1, parts.host.size()))};
-    if (port.empty()) return parts.scheme == "http://" ? 80 : 443;
-    return static_cast<std::uint16_t>(std::stoul(port));
-}
+std::uint16_t port_of(std::string_view url) { return Url{url}.port(); }
 
-std::string origin(std::string_view url) {
-    const Parts parts = split(url);
-    return std::string{parts.scheme} + std::string{parts.host};
-}
+std::string without_trailing_slashes(std::string_view url) { return std::string{url.substr(0, url.find_last_not_of('/') + 1)}; }
 
-std::string redact(std::string_view url) {
-    const std::string_view rest = split(url).rest;
+std::string origin(std::string_view url) { return Url{url}.origin(); }
+
+std::string redact(std::string_view text) {
+    const Url url{text};
     // Redacted before, with the number of a node behind it: no URL has a blank.
-    if (rest.starts_with("/... (")) return std::string{url};
-    return origin(url) + (rest.find_first_not_of('/') == kNone.npos ? "" : "/...");
+    if (url.target().starts_with("/... (")) return std::string{text};
+    return url.origin() + (url.target().find_first_not_of('/') == kNone.npos ? "" : "/...");
 }
 
-std::string redact_query(std::string_view url) {
-    const Parts parts = split(url);
-    std::string result{parts.scheme};
-    result += parts.host;
-    result += parts.rest.substr(0, parts.rest.find_first_of("?#"));
-    return result;
+std::string redact_query(std::string_view text) {
+    const Url url{text};
+    return url.origin().append(url.path());
 }
 
 std::string join_url(std::string_view base, std::string_view path) {
     base = base.substr(0, base.find('#'));
     const auto query = std::min(base.find('?'), base.size());
-    std::string_view before = base.substr(0, query);
-    while (before.ends_with('/')) before.remove_suffix(1);
-    std::string url = std::string{before} + std::string{path};
+    std::string url = without_trailing_slashes(base.substr(0, query)).append(path);
     if (base.size() - query <= 1) return url;
     url += path.find('?') == kNone.npos ? '?' : '&';
     return url + std::string{base.substr(query + 1)};
 }
 
 std::vector<std::string> secrets_of(std::string_view url) {
-    const Parts parts = split(url);
+    const Url parts{url};
     std::vector<std::string> secrets;
     const auto add_pieces = [&secrets](std::string_view text, std::string_view between) {
         while (!text.empty()) {
@@ -189,8 +194,8 @@ std::vector<std::string> secrets_of(std::string_view url) {
             text.remove_prefix(std::min(end + 1, text.size()));
         }
     };
-    add_pieces(parts.user, ":@");
-    add_pieces(parts.rest, "/?&=#");
+    add_pieces(parts.credentials(), ":@");
+    add_pieces(parts.target(), "/?&=#");
     return secrets;
 }
 

@@ -25,6 +25,7 @@
 #include "shared/base/result.hpp"
 #include "shared/base/time.hpp"
 #include "shared/base/types.hpp"
+#include "shared/net/url.hpp"
 #include "shared/protection/generation.hpp"
 
 namespace holdfast::protection {
@@ -41,7 +42,7 @@ struct ChainIdentity {
 struct ClusterMember {
     std::string name;  // 1 to 48 letters, digits, '-', '_', '.'
     std::string url;   // without a slash at its end
-    [[nodiscard]] bool tls() const { return url.starts_with("https://"); }
+    [[nodiscard]] bool tls() const { return net::Url{url}.is_https(); }
 };
 
 struct Cluster {

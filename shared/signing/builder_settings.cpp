@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "shared/base/text.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::signing {
@@ -13,13 +14,6 @@ namespace holdfast::signing {
 namespace {
 
 constexpr std::size_t kUrlBytesMax = 2048;  // MAX_BUILDER_URL_SIZE
-
-std::string_view host_with_port(std::string_view url) {
-    url.remove_prefix(url.find("://") + 3);
-    url = url.substr(0, url.find_first_of("/?#"));
-    const std::size_t user = url.rfind('@');
-    return user == std::string_view::npos ? url : url.substr(user + 1);
-}
 
 std::string hex_of(unsigned group) {
     constexpr std::string_view kDigits = "0123456789abcdef";
@@ -58,14 +52,10 @@ std::string shortest(const std::array<unsigned, 8>& groups) {
 }
 
 std::string default_auth_data(std::string_view url) {
-    const std::string_view host = host_with_port(url);
-    if (!host.starts_with('[')) {
-        std::string name{host.substr(0, host.find(':'))};
-        std::ranges::transform(name, name.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-        return name;
-    }
+    const net::Url parts{url};
+    if (!parts.host_and_port().starts_with('[')) return lower(parts.host());
     boost::system::error_code no;
-    const auto address = boost::asio::ip::make_address_v6(std::string{host.substr(1, host.find(']') - 1)}, no);
+    const auto address = boost::asio::ip::make_address_v6(std::string{parts.host()}, no);
     if (no) return {};
     const auto bytes = address.to_bytes();
     std::array<unsigned, 8> groups{};

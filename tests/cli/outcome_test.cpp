@@ -43,13 +43,6 @@ TEST(Outcome, ShowsChangedKeysOrTheProblem) {
     EXPECT_EQ(all[1].sentence, "no connection");
 }
 
-TEST(Outcome, HostOfUrl) {
-    EXPECT_EQ(host_of("https://10.0.0.1:7701"), "10.0.0.1");
-    EXPECT_EQ(host_of("https://p1.example"), "p1.example");
-    EXPECT_EQ(host_of("https://[fd00::1]:7701"), "fd00::1");
-    EXPECT_EQ(host_of("nothing"), "");
-}
-
 TEST(Chains, AreKnownByName) {
     EXPECT_EQ(find_chain("mainnet")->slots_per_epoch, 32U);
     EXPECT_EQ(find_chain("gnosis")->slot_duration, std::chrono::seconds{5});

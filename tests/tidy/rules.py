@@ -176,8 +176,17 @@ def protector_routes(path, text):
             yield number, "a protector route: use a call of shared/protection/admin/admin_calls.hpp"
 
 
+def url_searches(path, text):
+    # The option reader is below net, and splits lists before it knows which items are URLs.
+    if path.startswith(("tests/", "bench/")) or path in ("shared/net/url.cpp", "shared/base/config_reader.cpp"):
+        return
+    for number, line in enumerate(text.splitlines(), 1):
+        if re.search(r'(find|starts_with|ends_with|contains)\("\w*://|\w = "\w*://";', line):
+            yield number, "a search for a URL's scheme: use net::Url"
+
+
 def check_source(path, text):
-    for rule in (includes, subfolder_includes, banned_calls, coroutines, form, left_overs, places, protector_routes):
+    for rule in (includes, subfolder_includes, banned_calls, coroutines, form, left_overs, places, protector_routes, url_searches):
         yield from rule(path, text)
 
 

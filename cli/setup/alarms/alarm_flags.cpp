@@ -7,6 +7,7 @@
 #include "instance/alarms/alarm_values.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/text.hpp"
+#include "shared/net/url.hpp"
 
 namespace holdfast::cli {
 
@@ -16,7 +17,7 @@ constexpr std::size_t kAlarmFileBytesMax = 128U << 10U;
 
 Result<keymanager::AlarmValue> read_alarm_file(const std::string& name, const std::string& file) {
     // The error about a missing file would show it.
-    if (file.find("://") != std::string::npos)
+    if (net::Url{file}.has_scheme())
         return failure(ErrorCode::kInvalidArgument, "expected a file that contains the URL, not the URL itself");
     if (file != "-") {
         HOLDFAST_TRY(const std::string text, read_text_file(file, kAlarmFileBytesMax));

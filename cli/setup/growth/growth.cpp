@@ -35,6 +35,7 @@
 #include "instance/config/options.hpp"
 #include "shared/base/file.hpp"
 #include "shared/net/browser_guard.hpp"
+#include "shared/net/url.hpp"
 #include "shared/protection/admin/certificate_sync.hpp"
 #include "shared/protection/admin/own_files.hpp"
 #include "shared/protection/reports/error_message.hpp"
@@ -51,11 +52,6 @@ namespace {
 constexpr Duration kProtectorStartLimit = std::chrono::seconds{30};
 // Longer than the restart of a protector.
 constexpr Duration kMachineLostAfter = std::chrono::seconds{30};
-
-std::uint64_t port_of(const std::string& url) {
-    const auto port = parse_decimal(url.substr(url.rfind(':') + 1));
-    return port ? port.value() : 0;
-}
 
 std::string quorum_text(const Cluster& cluster) {
     return std::to_string(cluster.quorum) + " of " + std::to_string(cluster.members.size());
@@ -142,9 +138,9 @@ Result<GrowthClusters> plan_growth(const Cluster& first, const GrowthPlan& plan)
     made.last.members.clear();
     made.last.quorum = plan.hosts.quorum();
     for (std::size_t i = 0; i < hosts.size(); ++i) {
-        const std::uint64_t port = i == 0 ? port_of(first.members.front().url) : plan.protector_port;
+        const std::uint64_t port = i == 0 ? net::port_of(first.members.front().url) : plan.protector_port;
         const bool on_this_host = net::is_loopback_host(hosts[i]) || hosts[i] == "::1";
-        if (i > 0 && on_this_host && port == port_of(first.members.front().url)) {
+        if (i > 0 && on_this_host && port == net::port_of(first.members.front().url)) {
             return failure(ErrorCode::kInvalidArgument,
                            "protector-port: " + hosts[i] + " is on this host, where the first protector will listen on port " +
                                std::to_string(port) + " of all addresses; choose another port with --protector-port");
@@ -238,7 +234,7 @@ Result<void> Growth::issue_certificates(const GrowthPlan& plan, const Cluster& l
         HOLDFAST_TRY(const SetupBundle machine, find_machine(last, name));
         const Result<Cluster> before = read_cluster_file(folder_.machine_path(name) / "cluster.toml");
         const protection::ClusterMember* old = has_begun() && before ? before.value().member(name) : nullptr;
-        if (old != nullptr && host_of(old->url) == machine.host && name != plan.replaced) {
+        if (old != nullptr && net::host_of(old->url) == machine.host && name != plan.replaced) {
             HOLDFAST_TRY(folder_.refresh(name));
             continue;
         }
@@ -253,7 +249,7 @@ Result<void> Growth::issue_certificates(const GrowthPlan& plan, const Cluster& l
 Result<void> Growth::check_own_address(const GrowthPlan& plan) const {
     const std::string url = https_url(plan.hosts.primary, plan.control_port);
     const Result<Cluster> last = read_cluster_file(last_file());
-    const bool is_known = last && host_of(last.value().members.front().url) == plan.hosts.primary;
+    const bool is_known = last && net::host_of(last.value().members.front().url) == plan.hosts.primary;
     if (is_known || may_be_local(url) || is_mapped_here(url)) return success();
     return failure(ErrorCode::kInvalidArgument,
                    "address: " + plan.hosts.primary + " is not an address of this machine, and a connection to its port " +
@@ -296,7 +292,7 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
     HOLDFAST_TRY(issue_certificates(plan, clusters.last));
     HOLDFAST_TRY(renew_own(plan));
     HOLDFAST_TRY(const std::vector<SetupBundle> bundles, pack(plan, protection::render_cluster(clusters.middle)));
-    const std::uint64_t port = port_of(first.members.front().url);
+    const std::uint64_t port = net::port_of(first.members.front().url);
     const bool v6 = plan.hosts.primary.find(':') != std::string::npos;
     HOLDFAST_TRY(
         set_value_in(layout_.file_of("protector"), "listen", toml_text((v6 ? "[::]:" : "0.0.0.0:") + std::to_string(port))));
@@ -379,11 +375,12 @@ Result<std::string> Growth::replace(const std::string& name, const std::string& 
         if (!done && has_begun()) return done.error();
         return std::string{};
     }
-    return begin({pair_hosts_of(cluster), port_of(cluster.members[1].url), control_port_of(layout_), machine.plan.protector});
+    return begin(
+        {pair_hosts_of(cluster), net::port_of(cluster.members[1].url), control_port_of(layout_), machine.plan.protector});
 }
 
 PairHosts pair_hosts_of(const Cluster& cluster) {
-    const auto host = [&cluster](std::size_t index) { return host_of(cluster.members.at(index).url); };
+    const auto host = [&cluster](std::size_t index) { return net::host_of(cluster.members.at(index).url); };
     if (cluster.members.size() == 3) return {host(0), host(1), {}, host(2)};
     return {host(0), host(1), {host(2), host(3)}};
 }
@@ -391,7 +388,7 @@ PairHosts pair_hosts_of(const Cluster& cluster) {
 Result<GrowthPlan> Growth::stored_plan() const {
     HOLDFAST_TRY(const Cluster last, read_cluster_file(has_begun() ? last_file() : layout_.cluster_file()));
     if (last.members.size() < 3) return failure(ErrorCode::kRefused, "a cluster of " + quorum_text(last) + " is not a pair");
-    return GrowthPlan{pair_hosts_of(last), port_of(last.members[1].url), control_port_of(layout_)};
+    return GrowthPlan{pair_hosts_of(last), net::port_of(last.members[1].url), control_port_of(layout_)};
 }
 
 Result<std::string> Growth::restore_archives() const {
@@ -426,7 +423,8 @@ Result<void> Growth::prepare_correction(const GrowthPlan& plan) {
         return failure(ErrorCode::kRefused, "control-port: this growth uses " + std::to_string(control_port_of(layout_)));
     const auto changes = [&](std::size_t i) {
         const std::string& url = view.cluster().members[i].url;
-        return url != https_url(hosts[i], i == 0 ? port_of(url) : plan.protector_port) || members[i].member == plan.replaced;
+        return url != https_url(hosts[i], i == 0 ? net::port_of(url) : plan.protector_port) ||
+               members[i].member == plan.replaced;
     };
     const Cluster first = first_cluster_of(view.cluster());
     HOLDFAST_TRY(const Cluster followed, read_cluster_file(value_in(layout_.file_of("primary"), "cluster")));
@@ -460,7 +458,7 @@ Result<void> Growth::return_to_one_machine() {
     std::string joined;
     for (std::size_t i = 1; i < members.size(); ++i) {
         if (members[i].answer || members[i].elsewhere)
-            joined += (joined.empty() ? "" : " and ") + host_of(view.cluster().members[i].url);
+            joined += (joined.empty() ? "" : " and ") + net::host_of(view.cluster().members[i].url);
     }
     if (!members[1].answer && !members[1].elsewhere) return roll_back_growth(layout_, services_, view, restart_);
     return failure(ErrorCode::kRefused,
@@ -537,7 +535,7 @@ Result<void> Growth::check_same_machines(const GrowthPlan& plan) const {
     for (std::size_t i = 0; i < last.members.size(); ++i) {
         const std::string& url = last.members[i].url;
         const bool names_port = i > 0 && plan.protector_port != GrowthPlan{}.protector_port;
-        const std::uint64_t port = names_port ? plan.protector_port : port_of(url);
+        const std::uint64_t port = names_port ? plan.protector_port : net::port_of(url);
         if (i < hosts.size() && !hosts[i].empty() && https_url(hosts[i], port) != url) same = false;
         begun += (i == 0 ? "" : ", ") + url;
     }

@@ -9,6 +9,7 @@
 #include "cli/setup/machine/machine_files.hpp"
 #include "shared/base/file.hpp"
 #include "shared/duties/registry/settings_source.hpp"
+#include "shared/net/url.hpp"
 
 namespace holdfast::cli {
 
@@ -56,7 +57,7 @@ std::optional<std::size_t> start_of_path(const std::string& option, const std::s
     if (is_among(kFollowed, option) && !item.empty() && !duties::is_url(item)) return 0;
     if (!is_among(kNameFiles, option) || item.empty() || (option == "remote-signer-keys" && item.starts_with("0x")))
         return std::nullopt;
-    const bool for_one_url = item.starts_with("http://") || item.starts_with("https://");
+    const bool for_one_url = net::Url{item}.is_http_or_https();
     return for_one_url ? item.find_first_not_of(' ', item.find(' ')) : 0;
 }
 

@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "cli/setup/machine/programs.hpp"
+#include "shared/net/url.hpp"
 
 namespace holdfast::cli {
 
@@ -56,9 +57,10 @@ Result<Argv> ssh_as_invoking_user() {
 }  // namespace
 
 bool is_ssh_destination(std::string_view text) {
-    constexpr std::string_view kScheme = "ssh://";
-    const bool is_url = text.starts_with(kScheme);
-    if (is_url) text.remove_prefix(kScheme.size());
+    const net::Url url{text};
+    const bool is_url = url.scheme() == "ssh";
+    if (is_url && !url.target().empty()) return false;
+    if (is_url) text = text.substr(text.size() - url.credentials().size() - url.host_and_port().size());
     if (const std::size_t at = text.rfind('@'); at != std::string_view::npos) {
         if (!is_ssh_name(text.substr(0, at), "@")) return false;
         text.remove_prefix(at + 1);

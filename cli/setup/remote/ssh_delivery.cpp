@@ -10,6 +10,7 @@
 #include "cli/setup/remote/ssh_command.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
+#include "shared/net/url.hpp"
 
 namespace holdfast::cli {
 
@@ -95,7 +96,7 @@ Result<std::string> SshDelivery::check_fields(const SetupBundle& machine) const 
     std::string fields =
         sender_field("ca", authority) + sender_field("protector", machine.plan.protector) + sender_field("host", machine.host);
     for (const protection::ClusterMember& member : cluster_.members) {
-        if (member.name != machine.plan.protector) fields += sender_field("other-host", host_of(member.url));
+        if (member.name != machine.plan.protector) fields += sender_field("other-host", net::host_of(member.url));
     }
     if (machine.plan.instance.empty()) return fields;
     for (const std::string& url : options_.beacon_nodes) fields += sender_field("beacon-node", url);

@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "shared/net/url.hpp"
+
 namespace holdfast::duties {
 
 using beacon::ProducedBlock;
@@ -89,8 +91,6 @@ std::optional<Address> payee(const ProducedBlock& block) {
     return field(block.block(), {"body", "execution_payload", "fee_recipient"}).as_bytes<Address>();
 }
 
-std::string_view without_trailing_slash(std::string_view url) { return url.substr(0, url.find_last_not_of('/') + 1); }
-
 struct WeighedPayment {
     int preference{0};  // -1: only if there is nothing else; 1: always
     Wei value{0};
@@ -109,7 +109,7 @@ WeighedPayment weigh_payment(const ProducedBlock& block, const BlockExpectation&
         return weigh(gwei * kWeiPerGwei, gwei < min_bid ? 0 : boost_factor);
     };
     const auto listed = std::ranges::find_if(expected.builders, [&block](const beacon::BuilderEntry& entry) {
-        return without_trailing_slash(entry.url) == without_trailing_slash(block.builder_url);
+        return net::without_trailing_slashes(entry.url) == net::without_trailing_slashes(block.builder_url);
     });
     if (listed == expected.builders.end()) return by_terms(0, expected.min_bid, expected.builder_boost_factor);
     return by_terms(listed->max_execution_payment, listed->min_bid, listed->builder_boost_factor);

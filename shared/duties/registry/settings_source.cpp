@@ -37,7 +37,7 @@ bool ends_after_field_name(std::string_view text) {
 
 }  // namespace
 
-bool is_url(std::string_view source) { return source.starts_with("http://") || source.starts_with("https://"); }
+bool is_url(std::string_view source) { return net::Url{source}.is_http_or_https(); }
 
 std::string shown_source(const std::string& source) { return is_url(source) ? net::redact(source) : source; }
 

@@ -5,6 +5,7 @@
 
 #include "shared/base/json_writer.hpp"
 #include "shared/base/task_group.hpp"
+#include "shared/net/endpoint.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/net/peer_certificates.hpp"
 #include "shared/net/url.hpp"
@@ -72,8 +73,7 @@ std::variant<std::vector<LinkProbe>, net::HttpResponse> requested_links(const Cl
 }  // namespace
 
 std::string url_with_port(const ClusterMember& member, std::uint64_t port) {
-    const std::string host = net::host_of(member.url);
-    return "https://" + (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" + std::to_string(port);
+    return "https://" + net::Endpoint{net::host_of(member.url), static_cast<std::uint16_t>(port)}.text();
 }
 
 Task<std::vector<LinkProbe>> probe_links(Clock& clock, net::TlsFiles tls, std::vector<LinkProbe> links) {

@@ -5,6 +5,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/net/url.hpp"
 
 namespace holdfast::keymanager {
 
@@ -24,7 +25,7 @@ FollowedSources followed_sources(const std::string& proposer_settings, const std
     const auto add = [&sources](const char* option, const std::string& source) {
         if (source.empty()) return;
         std::error_code ignored;
-        const bool is_url = source.starts_with("http://") || source.starts_with("https://");
+        const bool is_url = net::Url{source}.is_http_or_https();
         sources[option] = is_url ? source : std::filesystem::absolute(source, ignored).string();
     };
     add("proposer-settings", proposer_settings);

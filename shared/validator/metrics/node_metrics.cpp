@@ -3,6 +3,7 @@
 #include <utility>
 #include <variant>
 
+#include "shared/net/url.hpp"
 #include "shared/validator/metrics/metric_helpers.hpp"
 
 namespace holdfast::validator {
@@ -30,12 +31,7 @@ std::string event_type(const beacon::NodeEvent& event) {
 
 }  // namespace
 
-std::string host_of(const std::string& url) {
-    const std::size_t scheme = url.find("://");
-    const std::size_t begin = scheme == std::string::npos ? 0 : scheme + 3;
-    const std::string authority = url.substr(begin, url.find_first_of("/?#", begin) - begin);
-    return authority.substr(authority.rfind('@') + 1);
-}
+std::string host_of(const std::string& url) { return std::string{net::Url{url}.host_and_port()}; }
 
 NodeMetrics::NodeMetrics(Metrics& metrics)
     : metrics_{metrics},

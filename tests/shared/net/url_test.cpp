@@ -50,6 +50,31 @@ TEST(Url, Check_HidesAPasswordThatWasCutOff) {
               "'http://user:...' is not a usable URL: its port is not a number up to 65535");
 }
 
+TEST(Url, Parts_AreReturnedAsWritten) {
+    const Url url{"https://User:p%40ss@[FD00:0::1]:07701/a/../b?x=1#f"};
+    EXPECT_TRUE(url.is_https());
+    EXPECT_EQ(url.credentials(), "User:p%40ss@");
+    EXPECT_EQ(url.host(), "FD00:0::1");
+    EXPECT_EQ(url.port(), 7701);
+    EXPECT_EQ(url.origin(), "https://[FD00:0::1]:07701");
+    EXPECT_EQ(url.path(), "/a/../b");
+    EXPECT_EQ(url.target(), "/a/../b?x=1#f");
+    EXPECT_EQ(host_of("http://127.1:5052"), "127.1");
+    EXPECT_EQ(port_of("http://Node"), 80);
+    EXPECT_EQ(port_of("https://[::1]"), 443);
+    EXPECT_FALSE(Url{"node:5052"}.has_scheme());
+}
+
+TEST(Url, Check_RefusesWhatLibcurlCannotRequest) {
+    for (const char* url : {"http://user:sec@ret@node", "http://[::1", "http://[node]", "http://no{de}"}) {
+        const auto checked = check_url(url);
+        ASSERT_FALSE(checked.has_value()) << url;
+        EXPECT_EQ(checked.error().message.find("sec@"), std::string::npos);
+    }
+}
+
+TEST(Url, Redact_AUrlInTheQueryIsNotTheScheme) { EXPECT_EQ(redact("user:secret@node/?next=http://other"), "node/..."); }
+
 TEST(Url, Join_PathBeforeTheQuery) {
     EXPECT_EQ(join_url("http://node:5052", "/eth/v1"), "http://node:5052/eth/v1");
     EXPECT_EQ(join_url("http://node/prefix//", "/eth/v1?a=1"), "http://node/prefix/eth/v1?a=1");
