@@ -37,7 +37,7 @@ Result<void> read_piped_password(signing::FoundKey& key) {
     key.password_source = key.passwords.front();
     SharedPassword& password = pipes[key.password_source];
     if (!password) {
-        HOLDFAST_TRY(std::string text, read_text_file(key.password_source, kPasswordBytesMax));
+        HOLDFAST_TRY(std::string text, read_password_file(key.password_source, kPasswordBytesMax));
         password = share_and_wipe(text);
     }
     key.own_password = password;
@@ -65,12 +65,7 @@ void KeyChoice::check(Problems& problems) const {
     }
 }
 
-Result<signing::KeyFolder> KeyChoice::look() const {
-    HOLDFAST_TRY(signing::KeyFolder folder, signing::read_key_folder({keystores, passwords, password_file}));
-    if (folder.empty_proposer_config.empty()) return folder;
-    return failure(ErrorCode::kInvalidArgument,
-                   folder.empty_proposer_config + " is empty, so the keys' fee recipients are unknown: restore or remove it");
-}
+Result<signing::KeyFolder> KeyChoice::look() const { return signing::read_key_folder({keystores, passwords, password_file}); }
 
 Result<signing::KeystoreLoad> open_keys(signing::KeyFolder& folder, Prompter& prompter, KeyUse use) {
     constexpr int kAttemptsMax = 3;

@@ -18,7 +18,10 @@ void examine_key_file(const fs::path& file, KeystoreSearch& found) {
     constexpr std::size_t kUuidSize = 36;  // ethdo's file names
     const bool yaml = file.extension() == ".yaml" || file.extension() == ".yml";
     if (!yaml && file.extension() != ".json" && (file.has_extension() || file.filename().native().size() != kUuidSize)) return;
-    const Result<std::string> text = read_text_file(file.string(), kBytesMax);
+    Result<std::string> text = read_text_file(file.string(), kBytesMax);
+    // A keystore in another encoding still holds a key. Its member names are ASCII.
+    if (!text && text.error().cause == ErrorCause::kNotText) text = read_file(file.string(), kBytesMax);
+    if (text) std::erase(text.value(), '\0');
     if (!text && text.error().code == ErrorCode::kIo) found.unreadable.push_back(file);
     // Web3Signer's type file-raw holds an unencrypted key.
     if (!text || text.value().find(yaml ? "file-raw" : R"("crypto")") == std::string::npos) return;

@@ -17,7 +17,7 @@ Result<net::Endpoint> parse_listen_file(std::string_view text, bool tls) {
     try {
         root = parse_toml(text);
     } catch (const toml::parse_error& error) {
-        return failure(ErrorCode::kMalformed, describe_toml_error(text, error.source().begin.line, error.description()));
+        return failure(ErrorCode::kMalformed, describe_toml_error(error.source().begin.line, error.description()));
     }
     const auto address = root["listen"].value_exact<std::string>();
     if (!address || root.size() != 1)

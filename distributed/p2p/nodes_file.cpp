@@ -135,7 +135,7 @@ std::variant<std::vector<ClusterNode>, Problems> parse_nodes(std::string_view te
     try {
         root = parse_toml(text);
     } catch (const toml::parse_error& error) {
-        return Problems{file_name + " " + describe_toml_error(text, error.source().begin.line, error.description())};
+        return Problems{file_name + " " + describe_toml_error(error.source().begin.line, error.description())};
     }
     Problems problems;
     std::vector<ClusterNode> nodes;

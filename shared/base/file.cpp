@@ -100,6 +100,13 @@ Result<std::string> read_text_file(const std::string& path, std::size_t bytes_ma
     return text;
 }
 
+Result<std::string> read_password_file(const std::string& path, std::size_t bytes_max) {
+    HOLDFAST_TRY(std::string content, read_file(path, bytes_max));
+    Result<std::string> password = password_in(std::move(content));
+    if (!password) return with_context(path, password.error());
+    return password;
+}
+
 Result<void> write_private_file(const std::string& path, std::string_view content) { return write_file(path, content, {}); }
 
 Result<void> rewrite_file(const std::string& path, std::string_view content) {

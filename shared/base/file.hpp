@@ -17,6 +17,8 @@ namespace holdfast {
 
 // The same of a text that a person or another program has saved, as text_in() understands it; a failure names the file.
 [[nodiscard]] Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max);
+// The same with password_in().
+[[nodiscard]] Result<std::string> read_password_file(const std::string& path, std::size_t bytes_max);
 
 // Makes or replaces the file, readable and writable by its owner alone (0600). On success it is on the disk; on failure (kIo)
 // an older file of that name is untouched. Its directory must be there.

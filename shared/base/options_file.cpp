@@ -57,8 +57,8 @@ Result<OptionValues> read_options_file(const std::string& path) {
     try {
         table = parse_toml(text);
     } catch (const toml::parse_error& error) {
-        return failure(ErrorCode::kMalformed, path + " is not valid TOML: " +
-                                                  describe_toml_error(text, error.source().begin.line, error.description()));
+        return failure(ErrorCode::kMalformed,
+                       path + " is not valid TOML: " + describe_toml_error(error.source().begin.line, error.description()));
     }
     OptionValues options;
     for (const auto& [key, node] : table) {

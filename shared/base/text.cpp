@@ -16,15 +16,7 @@ namespace {
 
 enum class Order : std::uint8_t { kLittleFirst, kBigFirst };
 
-// The byte order if the content is UTF-16, detected by its byte-order mark or by an ASCII first character.
-std::optional<Order> utf16_order(std::string_view content) {
-    if (content.starts_with("\xFF\xFE")) return Order::kLittleFirst;
-    if (content.starts_with("\xFE\xFF")) return Order::kBigFirst;
-    if (content.size() < 2 || (content[0] == '\0') == (content[1] == '\0')) return std::nullopt;
-    return content[1] == '\0' ? Order::kLittleFirst : Order::kBigFirst;
-}
-
-// Returns nullopt for invalid UTF-16.
+// `content` starts with a byte-order mark. Returns nullopt for invalid UTF-16.
 std::optional<std::string> from_utf16(std::string_view content, Order order) {
     if (content.size() % 2 != 0) return std::nullopt;
     std::vector<std::uint16_t> units(content.size() / 2);
@@ -34,17 +26,35 @@ std::optional<std::string> from_utf16(std::string_view content, Order order) {
         const unsigned unit = order == Order::kBigFirst ? first * 256U + second : second * 256U + first;
         units[i] = static_cast<std::uint16_t>(unit);
     }
-    const std::size_t mark = !units.empty() && units.front() == 0xFEFF ? 1 : 0;
     std::size_t size = 0;
     const auto wipe = [&size](std::uint8_t* bytes) {
         OPENSSL_cleanse(bytes, size);
         std::free(bytes);  // NOLINT(cppcoreguidelines-no-malloc): allocated by libunistring
     };
-    const std::unique_ptr<std::uint8_t, decltype(wipe)> text{
-        u16_to_u8(units.data() + mark, units.size() - mark, nullptr, &size), wipe};
+    const std::unique_ptr<std::uint8_t, decltype(wipe)> text{u16_to_u8(units.data() + 1, units.size() - 1, nullptr, &size),
+                                                             wipe};
     OPENSSL_cleanse(units.data(), units.size() * sizeof units.front());
     if (!text) return std::nullopt;
     return std::string{reinterpret_cast<const char*>(text.get()), size};
+}
+
+Error not_text(const std::string& message) { return failure(ErrorCode::kInvalidArgument, ErrorCause::kNotText, message); }
+
+Result<void> check_text(std::string_view text) {
+    const auto line_at = [text](std::size_t at) {
+        return "line " + std::to_string(std::ranges::count(text.substr(0, at), '\n') + 1);
+    };
+    const auto* const bytes = reinterpret_cast<const std::uint8_t*>(text.data());
+    const std::uint8_t* const invalid = u8_check(bytes, text.size());
+    const std::size_t first =
+        std::min(text.find('\0'), invalid == nullptr ? text.size() : static_cast<std::size_t>(invalid - bytes));
+    if (first < text.size()) return not_text("the file is not UTF-8 text (" + line_at(first) + "); save it as UTF-8");
+    // Editors show a lone CR as a line break, but a parser would take what follows for part of a comment.
+    for (std::size_t at = text.find('\r'); at != std::string_view::npos && at + 1 < text.size(); at = text.find('\r', at + 1)) {
+        if (text[at + 1] == '\n' || text[at + 1] == '\r') continue;
+        return not_text(line_at(at) + " has a carriage return without a line feed; save the file with LF or CRLF line endings");
+    }
+    return success();
 }
 
 bool controls_terminal(ucs4_t c) {
@@ -91,22 +101,28 @@ bool is_utf8(std::string_view text) {
     return text.empty() || u8_check(reinterpret_cast<const std::uint8_t*>(text.data()), text.size()) == nullptr;
 }
 
-Result<std::string> text_in(std::string content) {
+Result<std::string> password_in(std::string content) {
     constexpr std::string_view kMark = "\xEF\xBB\xBF";
-    using std::string_view_literals::operator""sv;
-    if (content.starts_with("\xFF\xFE\0\0"sv) || content.starts_with("\0\0\xFE\xFF"sv)) {
-        return failure(ErrorCode::kInvalidArgument, "the file is encoded as UTF-32; save it as UTF-8");
-    }
-    if (const std::optional<Order> order = utf16_order(content)) {
-        std::optional<std::string> text = from_utf16(content, *order);
-        OPENSSL_cleanse(content.data(), content.size());
-        if (!text) return failure(ErrorCode::kInvalidArgument, "the file contains invalid UTF-16; save it as UTF-8");
-        content = *std::move(text);
-    } else if (content.starts_with(kMark)) {
-        content.erase(0, kMark.size());
-    }
-    if (content.find('\n') == std::string::npos) std::ranges::replace(content, '\r', '\n');
-    return content;
+    if (content.starts_with(kMark)) return std::move(content.erase(0, kMark.size()));
+    const bool is_big_endian = content.starts_with("\xFE\xFF");
+    if (!is_big_endian && !content.starts_with("\xFF\xFE")) return content;
+    std::optional<std::string> text = from_utf16(content, is_big_endian ? Order::kBigFirst : Order::kLittleFirst);
+    OPENSSL_cleanse(content.data(), content.size());
+    if (!text) return not_text("the file contains invalid UTF-16; save it as UTF-8");
+    return *std::move(text);
+}
+
+std::string password_encoding_advice(std::string_view password) {
+    const bool is_text = is_utf8(password) && password.find('\0') == std::string_view::npos;
+    return is_text ? "" : "; the password file is not UTF-8 text: save it as UTF-8";
+}
+
+Result<std::string> text_in(std::string content) {
+    HOLDFAST_TRY(std::string text, password_in(std::move(content)));
+    const Result<void> checked = check_text(text);
+    if (checked) return text;
+    OPENSSL_cleanse(text.data(), text.size());
+    return checked.error();
 }
 
 std::string shortened(std::string_view text, std::size_t bytes_max) {

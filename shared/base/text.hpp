@@ -12,9 +12,13 @@ namespace holdfast {
 [[nodiscard]] bool is_utf8(std::string_view text);
 
 // Converts a file's content to UTF-8 without a byte-order mark. Windows editors add such a mark, and PowerShell writes UTF-16.
-// Line endings are kept, except that classic Mac OS line endings become "\n". Other encodings pass through unchanged.
-// kInvalidArgument for invalid UTF-16 and for UTF-32. Replaced buffers are wiped, because they may hold a password.
+// kInvalidArgument with the cause kNotText for other encodings, for UTF-16 without a mark, and for lines that end in a lone CR.
+// Replaced buffers are wiped, because they may hold a password.
 [[nodiscard]] Result<std::string> text_in(std::string content);
+// The same conversion, but a file without a byte-order mark passes unchanged: a password may consist of any bytes.
+[[nodiscard]] Result<std::string> password_in(std::string content);
+// To be appended to the error about a wrong password. Empty if the password is UTF-8 text.
+[[nodiscard]] std::string password_encoding_advice(std::string_view password);
 
 // Truncates `text` to at most `bytes_max` bytes at a character boundary, and appends an ellipsis if anything was cut.
 [[nodiscard]] std::string shortened(std::string_view text, std::size_t bytes_max);

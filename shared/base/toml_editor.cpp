@@ -15,7 +15,7 @@ Result<toml::table> parse_document(std::string_view text) {
     try {
         return parse_toml(text);
     } catch (const toml::parse_error& error) {
-        return failure(ErrorCode::kMalformed, describe_toml_error(text, error.source().begin.line, error.description()));
+        return failure(ErrorCode::kMalformed, describe_toml_error(error.source().begin.line, error.description()));
     }
 }
 

@@ -1,4 +1,4 @@
-// Explains TOML syntax errors to the author of the file.
+// Reports TOML syntax errors without the file's values, which may be secrets.
 #pragma once
 
 #include <cstddef>
@@ -7,8 +7,7 @@
 
 namespace holdfast {
 
-// Returns "line N: " and a specific hint for common mistakes, or else the parser's own `description`. Never shows values,
-// because they may be secrets.
-[[nodiscard]] std::string describe_toml_error(std::string_view text, std::size_t line, std::string_view description);
+// Returns "line N: " and toml++'s `description`, without the input that it quotes. The names of keys stay.
+[[nodiscard]] std::string describe_toml_error(std::size_t line, std::string_view description);
 
 }  // namespace holdfast

@@ -170,7 +170,7 @@ std::variant<Cluster, Problems> parse_cluster(std::string_view text, const std::
     try {
         root = parse_toml(text);
     } catch (const toml::parse_error& error) {
-        return Problems{file_name + " " + describe_toml_error(text, error.source().begin.line, error.description())};
+        return Problems{file_name + " " + describe_toml_error(error.source().begin.line, error.description())};
     }
     Problems problems;
     Cluster cluster = read_cluster(root, file_name + ": ", problems);

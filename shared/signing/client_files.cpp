@@ -128,7 +128,8 @@ std::optional<T> value_in(const fs::path& file, Result<T> (*parse)(std::string_v
     const Result<std::string> text = read_nonempty_file(file);
     if (!text) {
         const ErrorCode code = text.error().code;
-        const bool is_unset = code == ErrorCode::kNotFound || (std::is_same_v<T, Root> && code == ErrorCode::kInvalidArgument);
+        const bool is_empty = code == ErrorCode::kInvalidArgument && text.error().cause != ErrorCause::kNotText;
+        const bool is_unset = code == ErrorCode::kNotFound || (std::is_same_v<T, Root> && is_empty);
         if (!is_unset) problems.push_back(text.error().message);
         return std::nullopt;
     }

@@ -11,6 +11,7 @@
 
 #include "shared/base/file.hpp"
 #include "shared/base/parallel.hpp"
+#include "shared/base/text.hpp"
 #include "shared/signing/client_files.hpp"
 #include "shared/signing/key_storage.hpp"
 #include "shared/signing/key_tables.hpp"
@@ -100,11 +101,31 @@ std::string joined(const fs::path& folder, const std::string& name) {
 
 // What a file's name and content say about it.
 struct FileContent {
-    enum class Kind : std::uint8_t { kIgnored, kUnrelated, kProposerConfig, kJson, kMisnamed };
+    enum class Kind : std::uint8_t { kIgnored, kUnrelated, kProposerConfig, kJson, kMisnamed, kInvalid };
     Kind kind{Kind::kIgnored};
     JsonFacts facts{};       // for kJson and kMisnamed
     std::string keystore{};  // see FoundKey
+    std::string problem{};   // for kInvalid
 };
+
+bool is_blank(std::string_view text) { return text.find_first_not_of(" \t\r\n") == std::string_view::npos; }
+
+// For a JSON or YAML file that may be a proposer configuration, but whose content cannot show it. Empty for any other.
+std::string unidentified_problem(const fs::path& file, const Result<std::string>& text) {
+    const std::string name = lower(file.filename().string());
+    if (name.starts_with('.')) return {};
+    if (!text) return text.error().cause == ErrorCause::kNotText ? text.error().message : "";
+    if (!is_blank(text.value()) || name.find("proposer") == std::string::npos) return {};
+    return file.string() + " is empty, so the keys' fee recipients are unknown: restore or remove it";
+}
+
+// Whatever its encoding.
+bool mentions_crypto(const fs::path& file) {
+    Result<std::string> bytes = read_file(file.string(), kKeyFileBytesMax);
+    if (!bytes) return false;
+    std::erase(bytes.value(), '\0');
+    return bytes.value().find(R"("crypto")") != std::string::npos;
+}
 
 // A keystore with another extension is not loaded, because it may have been renamed to disable it.
 FileContent classify_other_file(const fs::path& file) {
@@ -345,10 +366,9 @@ private:
         if (was_proposer_config(file) || is_followed(file)) return proposer_files_.push_back(file);
         const Result<std::string> content = read_text_file(file.string(), kWalletBytesMax);
         if (content && is_proposer_config(content.value())) return proposer_files_.push_back(file);
-        if (content && content.value().find_first_not_of(" \t\r\n") == std::string::npos) {
-            if (file.filename().string().starts_with("proposer")) found_.empty_proposer_config = file.string();
-            return skip("empty file", shown(file));
-        }
+        if (const std::string problem = unidentified_problem(file, content); !problem.empty())
+            return problems_.push_back(problem);
+        if (content && is_blank(content.value())) return skip("empty file", shown(file));
         SignerKeys all = read_web3signer_file(file);
         std::ranges::move(all.problems, std::back_inserter(problems_));
         for (const std::string& why : all.unusable) skip(why, shown(file));
@@ -378,6 +398,10 @@ private:
         if (text && is_interchange(text.value()))
             return {name == "slashing_protection.json" ? Kind::kIgnored : Kind::kUnrelated};
         if (text && is_proposer_config(text.value())) return {Kind::kProposerConfig};
+        // Unrelated binary files may be named with a UUID too.
+        const bool is_json = file.extension() == ".json" || (!text && mentions_crypto(file));
+        if (std::string problem = unidentified_problem(file, text); is_json && !problem.empty())
+            return {.kind = Kind::kInvalid, .problem = std::move(problem)};
         if (!text) return {Kind::kJson};
         const JsonFacts facts = look_at_json(text.value());
         if (!facts.named && name.starts_with("deposit_data")) return {Kind::kUnrelated};
@@ -386,6 +410,7 @@ private:
 
     void add_file(const fs::path& file, FileContent content, bool disabled) {
         if (content.kind == FileContent::Kind::kIgnored) return;
+        if (content.kind == FileContent::Kind::kInvalid) return problems_.push_back(content.problem);
         if (content.kind == FileContent::Kind::kUnrelated) return skip(kNoKeystore, shown(file));
         if (content.kind == FileContent::Kind::kProposerConfig) return proposer_files_.push_back(file);
         if (content.kind == FileContent::Kind::kMisnamed) return misnamed_.push_back({file, content.facts.named});

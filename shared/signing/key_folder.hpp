@@ -75,7 +75,6 @@ struct KeyFolder {
     // The keystores of `disabled`, unless a client's own files disable them. For commands that move keys.
     std::vector<FoundKey> disabled_files{};
     std::map<PublicKey, KeySettings> disabled_settings{};  // without `defaults`
-    std::string empty_proposer_config{};                   // an empty file whose name suggests one
 };
 
 // What the program that uses a directory knows beyond it (settings_files.hpp).

@@ -145,7 +145,7 @@ KeyTables parse_key_settings(std::string_view text, const std::string& file, Pro
             }
         }
     } catch (const toml::parse_error& error) {
-        problems.push_back(where + describe_toml_error(text, error.source().begin.line, error.description()));
+        problems.push_back(where + describe_toml_error(error.source().begin.line, error.description()));
     }
     return tables;
 }

@@ -37,7 +37,8 @@ constexpr std::uintmax_t kWalletFileBytesMax = 64U << 20U;
 constexpr std::size_t kManySlow = 100;
 
 // In one piece, so that no copies of a password are left behind.
-Result<std::string> read_secret_file(const fs::path& file, std::uintmax_t bytes_max) {
+Result<std::string> read_secret_file(const fs::path& file, std::uintmax_t bytes_max,
+                                     Result<std::string> (*decode)(std::string) = text_in) {
     std::error_code error;
     const auto size = fs::file_size(file, error);
     if (error) return failure(ErrorCode::kIo, "cannot read " + file.string() + ": " + error.message());
@@ -47,7 +48,7 @@ Result<std::string> read_secret_file(const fs::path& file, std::uintmax_t bytes_
     const bool complete = descriptor >= 0 && ::read(descriptor, content.data(), size) == std::ssize(content);
     if (descriptor >= 0) ::close(descriptor);
     if (!complete) return failure(ErrorCode::kIo, "cannot read " + file.string());
-    Result<std::string> text = text_in(std::move(content));
+    Result<std::string> text = decode(std::move(content));
     if (!text) return with_context(file.string(), text.error());
     return text;
 }
@@ -75,7 +76,7 @@ Result<Password> password_of(const FoundKey& key, const std::string& file) {
         return failure(ErrorCode::kNotFound, where + ": no password: " + place + "specify --passwords or --password-file");
     }
     // Its line end is no part of the password: decrypt_keystore takes control codes out.
-    Result<std::string> text = read_secret_file(file, kFileBytesMax);
+    Result<std::string> text = read_secret_file(file, kFileBytesMax, password_in);
     if (!text) return with_context(where + ": no password", text.error());
     return Password{std::move(text).value(), file};
 }
@@ -84,6 +85,7 @@ Result<Password> password_of(const FoundKey& key, const std::string& file) {
 std::string usual_reason(std::string_view password) {
     while (!password.empty() && (password.back() == '\n' || password.back() == '\r')) password.remove_suffix(1);
     if (password.empty()) return "; that file is empty";
+    if (std::string advice = password_encoding_advice(password); !advice.empty()) return advice;
     const bool quoted =
         password.size() > 1 && password.front() == password.back() && (password.front() == '"' || password.front() == '\'');
     if (quoted) return "; quotes count as part of the password: remove the surrounding ones";

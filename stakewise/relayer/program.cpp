@@ -100,10 +100,13 @@ Task<Result<void>> Program::begin() {
 
 Result<void> Program::open_manager() {
     HOLDFAST_TRY(const std::string keystore, read_text_file(options_.manager_key, kKeystoreMax));
-    HOLDFAST_TRY(std::string password, read_text_file(options_.manager_password_file, kKeystoreMax));
+    HOLDFAST_TRY(std::string password, read_password_file(options_.manager_password_file, kKeystoreMax));
     password.resize(password.find_last_not_of("\r\n") + 1);
     Result<signing::Secret> secret = decrypt_account(keystore, password);
-    if (!secret) return with_context(options_.manager_key, secret.error());
+    if (!secret) {
+        secret.error().message += password_encoding_advice(password);
+        return with_context(options_.manager_key, secret.error());
+    }
     manager_.emplace(std::move(secret).value());
     log_info("Signing as the validators manager {}", to_hex(manager_->address()));
     return success();

@@ -7,6 +7,7 @@
 #include "shared/base/assert.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 #include "shared/ethereum/bls.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/keystore_directory.hpp"
@@ -39,10 +40,13 @@ Result<LoadedKeys> load_keystores(const Options& options, std::size_t threads, s
 
 Result<LoadedKeys> load_ssv_shares(const Options& options) {
     HOLDFAST_TRY(const std::string json, read_text_file(options.ssv_operator_key, kKeyFileMax));
-    HOLDFAST_TRY(std::string password, read_text_file(options.password_file, kKeyFileMax));
+    HOLDFAST_TRY(std::string password, read_password_file(options.password_file, kKeyFileMax));
     password.resize(password.find_last_not_of("\r\n") + 1);
-    const Result<stakewise::SsvOperatorKey> key = stakewise::SsvOperatorKey::open(json, password);
-    if (!key) return with_context(options.ssv_operator_key, key.error());
+    Result<stakewise::SsvOperatorKey> key = stakewise::SsvOperatorKey::open(json, password);
+    if (!key) {
+        key.error().message += password_encoding_advice(password);
+        return with_context(options.ssv_operator_key, key.error());
+    }
     HOLDFAST_TRY(const std::vector<stakewise::SsvValidator> validators,
                  stakewise::read_ssv_shares(options.files.ssv_keyshares, Address{}));
     LoadedKeys loaded;

@@ -136,7 +136,7 @@ ProposerFile parse_proposer_file(std::string_view text, const std::string& where
             }
         }
     } catch (const toml::parse_error& error) {
-        problems.push_back(where + describe_toml_error(text, error.source().begin.line, error.description()));
+        problems.push_back(where + describe_toml_error(error.source().begin.line, error.description()));
     }
     file.by_key = std::move(of_keys.by_key);
     file.disabled = std::move(of_keys.disabled);

@@ -192,7 +192,7 @@ TEST_F(Config, Seconds_AsANumberOrATime) {
 
 TEST_F(Config, File_OneSlip_OneComplaint) {
     options_.check_with([](Problems& problems) { problems.emplace_back("keys: are not there"); });
-    EXPECT_THAT(parse_document("nodes = ['a']\nkeys = hello\n"), ElementsAre(HasSubstr("line 2: strings must be quoted")));
+    EXPECT_THAT(parse_document("nodes = ['a']\nkeys = hello\n"), ElementsAre(HasSubstr("line 2: Error while parsing value")));
     EXPECT_THAT(parse({"--config", "/nowhere/x.toml"}), ElementsAre(StartsWith("config: cannot open")));
 }
 

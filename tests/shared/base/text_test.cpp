@@ -22,18 +22,29 @@ TEST(CountText, UsesTheSingularOnlyForOne) {
     EXPECT_EQ(count_text(2, "duty is", "duties are"), "2 duties are");
 }
 
-TEST(TextIn, NormalizesBomAndLineEndings) {
+TEST(TextIn, RemovesTheBomAndKeepsLineEndings) {
     EXPECT_EQ(text_in("key").value(), "key");
     EXPECT_EQ(text_in("\xEF\xBB\xBFkey\r\n").value(), "key\r\n");
     EXPECT_EQ(text_in("").value(), "");
-    EXPECT_EQ(text_in("a = 1\rb = 2\r").value(), "a = 1\nb = 2\n");
+    EXPECT_EQ(text_in("\xFF\xFE").value(), "");
 }
 
-TEST(TextIn, Utf16_WithAndWithoutBom) {
+TEST(TextIn, LoneCarriageReturnIsRejected) {
+    const Result<std::string> text = text_in("a = 1\r\n# comment\rb = 2\r");
+    ASSERT_FALSE(text.has_value());
+    EXPECT_TRUE(text.error().message.starts_with("line 2 has a carriage return without a line feed"));
+    EXPECT_TRUE(text_in("token\r").has_value());
+}
+
+TEST(PasswordIn, KeepsAnyBytesWithoutBom) {
+    for (const std::string& password : {std::string{"p\xE4ss\rword"}, wide("key", false)})
+        EXPECT_EQ(password_in(password).value(), password);
+    EXPECT_EQ(password_in("\xFF\xFE" + wide("key", false)).value(), "key");
+}
+
+TEST(TextIn, Utf16_WithBom) {
     EXPECT_EQ(text_in("\xFF\xFE" + wide("key\n", false)).value(), "key\n");
     EXPECT_EQ(text_in("\xFE\xFF" + wide("key\n", true)).value(), "key\n");
-    EXPECT_EQ(text_in(wide("key", false)).value(), "key");
-    EXPECT_EQ(text_in(wide("key", true)).value(), "key");
     EXPECT_EQ(text_in(std::string{"\xFF\xFE\xFC\x00\x3D\xD8\x11\xDD", 8}).value(), "\u00FC\U0001F511");
 }
 
@@ -41,7 +52,8 @@ TEST(TextIn, UnsupportedEncodingIsRejectedWithAdvice) {
     const std::string half = "\xFF\xFEk";
     const std::string lone_surrogate{"\xFF\xFE\x3D\xD8", 4};
     const std::string utf32{"\xFF\xFE\0\0k\0\0\0", 8};
-    for (const std::string& broken : {half, lone_surrogate, utf32}) {
+    for (const std::string& broken :
+         {half, lone_surrogate, utf32, wide("key", false), wide("key", true), std::string{"h\xE9"}}) {
         ASSERT_FALSE(text_in(broken).has_value());
         EXPECT_NE(text_in(broken).error().message.find("save it as UTF-8"), std::string::npos);
     }

@@ -1,40 +1,40 @@
-// Goal: common TOML mistakes are explained with their line number, and no value is shown.
+// Goal: a TOML error has its line number and the parser's description, and shows no value. Method: errors of the real parser.
 #include "shared/base/toml_error.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "shared/base/toml_table.hpp"
+
 namespace holdfast {
 namespace {
 
+using testing::EndsWith;
 using testing::HasSubstr;
 using testing::Not;
 using testing::StartsWith;
 
-std::string explain(const std::string& line) {
-    return describe_toml_error("first = 1\n" + line + "\nlast = 3\n", 2, "parser message");
+std::string error_in_second_line(const std::string& line) {
+    try {
+        static_cast<void>(parse_toml("first = 1\n" + line + "\nlast = 3\n"));
+    } catch (const toml::parse_error& error) {
+        return describe_toml_error(error.source().begin.line, error.description());
+    }
+    return "no error";
 }
 
-TEST(TomlError, ExplainsCommonMistakes) {
-    EXPECT_THAT(explain("graffiti = hello"), StartsWith("line 2: strings must be quoted, as in graffiti = "));
-    EXPECT_THAT(explain("keystores = /etc/keys"), HasSubstr("must be quoted"));
-    EXPECT_THAT(explain("graffiti = \u201Chello\u201D"), HasSubstr("typographic"));
-    EXPECT_THAT(explain("graffiti\u00A0= \"hello\""), HasSubstr("no-break space"));
-    EXPECT_THAT(explain("graffiti: \"hello\""), HasSubstr("'=', not ':'"));
-    EXPECT_THAT(explain("graffiti ="), HasSubstr("has no value"));
-    EXPECT_THAT(explain(R"(keystores = "C:\keys")"), HasSubstr("backslash"));
-    EXPECT_THAT(explain("builder = True"), HasSubstr("lower case"));
-    EXPECT_THAT(explain("graffiti = \"h\xE9\""), HasSubstr("save the file as UTF-8"));
-    EXPECT_EQ(explain("quorum = = 3"), "line 2: parser message");
+TEST(TomlError, NamesTheLineAndWhatWasExpected) {
+    EXPECT_THAT(error_in_second_line("graffiti: 'hello'"), testing::AllOf(StartsWith("line 2: "), EndsWith("expected '='")));
+    EXPECT_THAT(error_in_second_line("first = 2"), HasSubstr("cannot redefine existing integer 'first'"));
 }
 
 TEST(TomlError, NoValueIsShown) {
-    EXPECT_THAT(explain("beacon-nodes = https://user:secret@host"), Not(HasSubstr("secret")));
-    EXPECT_THAT(explain("beacon-nodes = \u201Chttps://user:secret@host\u201D"), Not(HasSubstr("secret")));
-}
-
-TEST(TomlError, LineBeyondTheEnd) {
-    EXPECT_EQ(describe_toml_error("a = 1", 9, "unexpected end of file"), "line 9: unexpected end of file");
+    for (const char* value : {"https://user:7@host", "77777777777777777777", "7.7e77777", "tru7", "in7", R"("a\7")", "'a' 7",
+                              "0x7777777777777777777", "2000-77-01", "[1 7]"}) {
+        const std::string message = error_in_second_line(std::string{"token = "} + value);
+        EXPECT_THAT(message, StartsWith("line 2: ")) << value;
+        EXPECT_THAT(message, Not(HasSubstr("7"))) << value;
+    }
 }
 
 }  // namespace

@@ -113,7 +113,7 @@ TEST(ClusterFile, OneSlip_OneComplaint) {
     const Problems problems = bad("name = \"home\"\nquorum = \"most\"" + rest + member("p2", "http://127.0.0.1:2"));
     ASSERT_EQ(problems.size(), 1U);
     EXPECT_TRUE(says(problems, "quorum: expected a number"));
-    EXPECT_TRUE(says(bad("name = home\n"), "line 1: strings must be quoted"));
+    EXPECT_TRUE(says(bad("name = home\n"), "line 1: Error while parsing value"));
 }
 
 TEST(ClusterFile, PlainHttpOnlyOnLoopback_AndNotMixed) {

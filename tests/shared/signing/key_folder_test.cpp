@@ -163,6 +163,23 @@ TEST_F(KeyFolderTest, Teku_GraffitiFiles_AndEmptyFilesAreNoKeys) {
     EXPECT_THAT(found.notes, Contains("skipped (empty file): empty.yaml"));
 }
 
+TEST_F(KeyFolderTest, EmptyProposerConfig_IsAnError) {
+    write("a.json", test_keystore(1));
+    for (const char* name : {"proposer-config.json", "proposer.yaml", "My_Proposer_Settings.yml"}) {
+        for (const char* content : {"", " \r\n", "\xEF\xBB\xBF", "\xFF\xFE"}) {
+            write(name, content);
+            EXPECT_THAT(why_not(folder_), HasSubstr(std::string{name} + " is empty"));
+        }
+        std::filesystem::remove(path(name));
+    }
+}
+
+TEST_F(KeyFolderTest, SettingsInAnotherEncoding_AreNotSkipped) {
+    write("a.json", test_keystore(1));
+    write("fees.yaml", "# f\xFCr alle\ndefault_config:\n  fee_recipient: '" + std::string{kRecipient} + "'\n");
+    EXPECT_THAT(why_not(folder_), HasSubstr("fees.yaml: the file is not UTF-8 text (line 1)"));
+}
+
 TEST_F(KeyFolderTest, Web3Signer_KeystoresPlainKeysAndVaults) {
     write("by-name.yaml",
           "type: file-keystore\nkeyType: BLS\nkeystoreFile: one.json\nkeystorePasswordFile: /run/secrets/one.password\n");

@@ -47,6 +47,8 @@ TEST_F(KeystoreDirectory, PasswordAsWindowsSavesIt) {
     EXPECT_TRUE(load().has_value());
     write("a.txt", std::string{"\xFF\xFEp\0w\0a\0", 8});
     EXPECT_TRUE(load().has_value());
+    write("a.txt", std::string{"p\0w\0a\0\r\0", 8});
+    EXPECT_TRUE(load().has_value()) << "EIP-2335 removes control codes";
     write("a.txt", std::string{"\xFF\xFEp\0w\0a", 7});
     ASSERT_FALSE(load().has_value());
     EXPECT_NE(load().error().message.find("save it as UTF-8"), std::string::npos);
