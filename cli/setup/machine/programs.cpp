@@ -34,6 +34,14 @@ std::string read_all(int file) {
     }
 }
 
+SpawnOptions options_for_output(int output, bool own_session) {
+    SpawnOptions options{.input = kNullStream, .output = output, .errors = output};
+    if (!own_session) return options;
+    options.group = ProcessGroup::kNewSession;
+    options.set_signal_actions = [] { static_cast<void>(std::signal(SIGHUP, SIG_DFL)); };
+    return options;
+}
+
 }  // namespace
 
 std::string program_beside(const std::string& name) {
@@ -52,7 +60,7 @@ Argv as_user(const char* user, Argv argv) {
 Result<ProgramResult> run_program(const Argv& argv, bool own_session) {
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) return failure(ErrorCode::kIo, "cannot create a pipe");
-    Result<pid_t> process = spawn_program(argv, {.output = ends[1], .own_session = own_session});
+    Result<pid_t> process = spawn_program(argv, options_for_output(ends[1], own_session));
     ::close(ends[1]);
     ProgramResult finished;
     if (process) finished.output = read_all(ends[0]);
@@ -69,7 +77,7 @@ Result<pid_t> start_program(const Argv& argv, const fs::path& log) {
     HOLDFAST_TRY(make_folder_at(log.parent_path(), Access::kPublic));
     const int file = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (file < 0) return failure(ErrorCode::kIo, "cannot write " + log.string());
-    Result<pid_t> process = spawn_program(argv, {.output = file, .own_session = true});
+    Result<pid_t> process = spawn_program(argv, options_for_output(file, /*own_session=*/true));
     ::close(file);
     return process;
 }

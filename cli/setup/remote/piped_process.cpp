@@ -1,6 +1,5 @@
 #include "cli/setup/remote/piped_process.hpp"
 
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -8,26 +7,23 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
-#include <cstdio>
 #include <system_error>
 #include <utility>
-
-#include "cli/command.hpp"
 
 namespace holdfast::cli {
 
 namespace {
 
 constexpr std::size_t kPipedLineBytesMax = 1U << 16U;
-constexpr int kExitNotExecuted = 127;
 
-Error process_start_error() {
-    return failure(ErrorCode::kIo, "cannot start a process: " + std::generic_category().message(errno));
+void set_piped_signal_actions() {
+    DeferredInterrupt::forget_inherited();
+    static_cast<void>(std::signal(SIGTERM, SIG_DFL));
 }
 
 }  // namespace
 
-Result<std::unique_ptr<PipedProcess>> PipedProcess::start(const std::function<int()>& body) {
+Result<std::unique_ptr<PipedProcess>> PipedProcess::start(const std::function<Result<pid_t>(SpawnOptions)>& spawn) {
     auto child = std::make_unique<PipedProcess>();
     std::array<int, 2> input{-1, -1};
     std::array<int, 2> output{-1, -1};
@@ -35,39 +31,29 @@ Result<std::unique_ptr<PipedProcess>> PipedProcess::start(const std::function<in
                            ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, output.data()) == 0;
     child->input_ = input[0];
     child->output_ = output[0];
-    std::fflush(nullptr);
-    if (connected) child->process_ = ::fork();
-    if (child->process_ == 0) {
-        DeferredInterrupt::forget_inherited();
-        static_cast<void>(std::signal(SIGTERM, SIG_DFL));
-        ::prctl(PR_SET_PDEATHSIG, SIGTERM);
-        ::dup2(input[1], STDIN_FILENO);
-        ::dup2(output[1], STDOUT_FILENO);
-        ::dup2(output[1], STDERR_FILENO);
-        const int code = body();
-        std::fflush(nullptr);
-        ::_exit(code);
-    }
-    Error error = process_start_error();
+    const SpawnOptions options{.input = input[1],
+                               .output = output[1],
+                               .errors = output[1],
+                               .parent_death_signal = SIGTERM,
+                               .set_signal_actions = set_piped_signal_actions};
+    const Result<pid_t> process =
+        connected ? spawn(options)
+                  : failure(ErrorCode::kIo, "cannot start a process: " + std::generic_category().message(errno));
     ::close(input[1]);
     ::close(output[1]);
-    if (child->process_ < 0) return error;
+    HOLDFAST_TRY(child->process_, process);
     return child;
 }
 
 Result<std::unique_ptr<PipedProcess>> PipedProcess::call(const std::function<int()>& body) {
-    return start([&body] {
-        ::setpgid(0, 0);
-        return body();
+    return start([&body](SpawnOptions options) {
+        options.group = ProcessGroup::kNew;
+        return spawn_function(body, options);
     });
 }
 
 Result<std::unique_ptr<PipedProcess>> PipedProcess::execute(Argv argv) {
-    return start([&argv] {
-        ::execvp(argv.front().c_str(), c_strings(argv).data());
-        print_line("cannot start " + argv.front() + ": " + std::generic_category().message(errno));
-        return kExitNotExecuted;
-    });
+    return start([&argv](const SpawnOptions& options) { return spawn_program(std::move(argv), options); });
 }
 
 PipedProcess::~PipedProcess() {

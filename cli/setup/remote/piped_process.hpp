@@ -46,7 +46,7 @@ private:
     std::string unfinished_line_;
     std::optional<int> exit_code_;
 
-    static Result<std::unique_ptr<PipedProcess>> start(const std::function<int()>& body);
+    static Result<std::unique_ptr<PipedProcess>> start(const std::function<Result<pid_t>(SpawnOptions)>& spawn);
 };
 
 }  // namespace holdfast::cli
