@@ -16,7 +16,6 @@ holdfast_module(instance_services
     LINKS healthcheck page validator distributed_duties distributed duties protection signing
         beacon ethereum net storage base OpenSSL::Crypto PkgConfig::JSONCPP)
 
-holdfast_local_names(config/settings_proposals.cpp without_slash)
 holdfast_local_names(monitoring/ha_metrics.cpp seconds)
 holdfast_module(instance
     SOURCES failover/aggregators.cpp process/between_attestations.cpp monitoring/check.cpp monitoring/upcoming_duties.cpp

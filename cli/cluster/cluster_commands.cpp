@@ -106,10 +106,10 @@ std::string copy_table(const ClusterFolder& folder, const Cluster& cluster, cons
         const ClusterMember* member = machine.role == Role::kMember ? cluster.member(machine.name) : nullptr;
         const std::string path = folder.machine_path(machine.name).string();
         const bool archived = folder.is_archived(machine.name);
-        table.add(
-            {archived ? path + ".tar.gz" : path + "/*",
-             member != nullptr ? net::host_of(member->url) : "the machine of " + protection::common_name(machine.role, machine.name),
-             archived ? "/etc/holdfast/ (tar --extract --strip-components=1)" : "/etc/holdfast/"});
+        table.add({archived ? path + ".tar.gz" : path + "/*",
+                   member != nullptr ? net::host_of(member->url)
+                                     : "the machine of " + protection::common_name(machine.role, machine.name),
+                   archived ? "/etc/holdfast/ (tar --extract --strip-components=1)" : "/etc/holdfast/"});
     }
     return table.text();
 }

@@ -32,7 +32,8 @@ void check_urls(const std::string& name, const std::vector<std::string>& urls, P
     for (const std::string& url : urls) {
         const Result<void> valid = net::check_url(url);
         if (!valid) problems.push_back(name + ": " + valid.error().message);
-        if (!seen.insert(net::without_trailing_slashes(url)).second) problems.push_back(name + ": " + net::redact(url) + " is listed twice");
+        if (!seen.insert(net::without_trailing_slashes(url)).second)
+            problems.push_back(name + ": " + net::redact(url) + " is listed twice");
     }
 }
 

@@ -123,7 +123,9 @@ std::vector<std::string> read_proposers(Settings& settings) {
 std::vector<std::size_t> Settings::proposal_node_indices() const {
     std::vector<std::size_t> indices;
     for (std::size_t i = 0; i < beacon_nodes.size(); ++i) {
-        const auto same = [&](const std::string& url) { return net::without_trailing_slashes(url) == net::without_trailing_slashes(beacon_nodes[i]); };
+        const auto same = [&](const std::string& url) {
+            return net::without_trailing_slashes(url) == net::without_trailing_slashes(beacon_nodes[i]);
+        };
         if (std::ranges::any_of(proposal_nodes, same)) indices.push_back(i);
     }
     return indices;

@@ -187,8 +187,8 @@ void OptionReader::read_document(const std::string& path, const std::string& con
         }
     } catch (const toml::parse_error& error) {
         file_is_known_ = false;
-        problems_.push_back(
-            path + " is not valid TOML: " + describe_toml_error(error.source().begin.line, error.description()));
+        problems_.push_back(path +
+                            " is not valid TOML: " + describe_toml_error(error.source().begin.line, error.description()));
     }
 }
 

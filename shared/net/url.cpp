@@ -133,7 +133,8 @@ Result<void> check_url(std::string_view text) {
     // libcurl would take the host from the path of "http:///path", and accepts a colon without a port.
     if (url.host_and_port().empty() || url.host_and_port().starts_with(':')) return no("it has no host");
     const CURLUcode status = CurlUrl{std::string{text}}.status();
-    if (status == CURLUE_BAD_PORT_NUMBER || url.host_and_port().ends_with(':')) return no("its port is not a number up to 65535");
+    if (status == CURLUE_BAD_PORT_NUMBER || url.host_and_port().ends_with(':'))
+        return no("its port is not a number up to 65535");
     if (status != CURLUE_OK) return no(curl_url_strerror(status));
     return success();
 }

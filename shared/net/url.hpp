@@ -25,7 +25,7 @@ public:
     [[nodiscard]] std::string_view host_and_port() const { return host_and_port_; }
     [[nodiscard]] std::string_view host() const;  // an IPv6 address without its brackets
     [[nodiscard]] bool has_port() const;
-    [[nodiscard]] std::uint16_t port() const;                        // the scheme's if there is no valid one
+    [[nodiscard]] std::uint16_t port() const;                          // the scheme's if there is no valid one
     [[nodiscard]] std::string_view target() const { return target_; }  // path, query and fragment
     [[nodiscard]] std::string_view path() const { return target_.substr(0, target_.find_first_of("?#")); }
     [[nodiscard]] std::string origin() const { return std::string{prefix_}.append(host_and_port_); }

@@ -25,8 +25,8 @@ TEST(MembersSeen, CertificateProblem_IsOnlyAFailedHandshake) {
     net::HttpRequest request;
     request.url = "https://alerts.example:7701/v1/status";
     const auto failed = [&request](const char* why) {
-        return protection::MemberResult{.member = "p1",
-                                        .problem = net::request_failure(request, ErrorCode::kUnavailable, why).message};
+        const Error error = net::request_failure(request, ErrorCode::kUnavailable, why);
+        return protection::MemberResult{.member = "p1", .problem = error.message, .connection_problem = without_context(error)};
     };
     EXPECT_TRUE(
         is_about_certificates(failed("OpenSSL SSL_read: error:0A000415:SSL routines::sslv3 alert certificate expired")));

@@ -186,7 +186,8 @@ def url_searches(path, text):
 
 
 def check_source(path, text):
-    for rule in (includes, subfolder_includes, banned_calls, coroutines, form, left_overs, places, protector_routes, url_searches):
+    for rule in (includes, subfolder_includes, banned_calls, coroutines, form, left_overs, places, protector_routes,
+                 url_searches):
         yield from rule(path, text)
 
 

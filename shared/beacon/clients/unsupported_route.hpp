@@ -15,7 +15,4 @@ namespace holdfast::beacon {
 // The same rule for an error that was built from a response.
 [[nodiscard]] bool is_unsupported_route(const Error& error);
 
-// In the message of such an error, this separates the node and path from the status code and the node's own text.
-inline constexpr std::string_view kStatusPrefix = "status ";
-
 }  // namespace holdfast::beacon
