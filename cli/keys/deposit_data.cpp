@@ -36,7 +36,9 @@ std::set<std::filesystem::path> deposit_files_of(const std::string& path, const 
 
 Result<Json::Value> read_deposits(const std::filesystem::path& file) {
     HOLDFAST_TRY(const std::string text, read_text_file(file.string(), kDepositDataBytesMax));
-    return parse_json(text);
+    Result<Json::Value> deposits = parse_json(text);
+    if (!deposits) return with_context(file.string(), deposits.error());
+    return deposits;
 }
 
 // The deposit tools differ in whether they write the prefix.
@@ -79,8 +81,12 @@ std::string foreign_deposit_warning(const std::string& path, const signing::KeyF
     const ethereum::PublicNetwork* ours = ethereum::find_public_network(network.genesis_validators_root);
     std::set<PublicKey> unmatched{keys.begin(), keys.end()};
     std::map<PublicKey, std::string> foreign;
+    std::string unreadable;
     for (const std::filesystem::path& file : deposit_files_of(path, folder)) {
         const Result<Json::Value> deposits = read_deposits(file);
+        // An empty file has no deposit that could be for another network.
+        if (std::error_code error; !deposits && !std::filesystem::is_empty(file, error))
+            unreadable = "the deposit data may be for another network: " + without_controls(deposits.error().message);
         if (!deposits) continue;
         for (const Json::Value& deposit : items(deposits.value())) {
             const Result<PublicKey> key = deposit_field<PublicKey>(deposit, "pubkey");
@@ -96,7 +102,7 @@ std::string foreign_deposit_warning(const std::string& path, const signing::KeyF
             }
         }
     }
-    if (foreign.empty()) return {};
+    if (foreign.empty()) return unmatched.empty() ? "" : unreadable;
     const std::string chain = (ours == nullptr ? "the chain with " : "") + describe_chain(network.genesis_validators_root);
     return "the deposit data of " + count_text(foreign.size(), "key") + " is for another network: " + foreign.begin()->second +
            ", but this installation follows " + chain + ". A validator that is deposited there would miss all its duties";

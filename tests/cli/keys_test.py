@@ -121,6 +121,14 @@ class Import(KeysTest):
         fcntl.flock(folder, fcntl.LOCK_SH)
         self.assertIn("stop it first", self.import_(cluster, "--history", "none", "--dry-run", code=1))
 
+    def test_unreadable_deposit_data_is_reported(self) -> None:
+        cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()
+        with open(os.path.join(self.folder, "deposit_data-1.json"), "w", encoding="utf-8") as file:
+            file.write('[{"network_name": "mainnet"')
+        output = holdfast("keys", "import", "--from", self.folder, "--to", self.path("imported"), "--dry-run",
+                          "--slashing-protection-file", "none", "--cluster", cluster.file("admin"))
+        self.assertRegex(output, r"may be for another network: \S+deposit_data-1\.json")
+
 
 class List(KeysTest):
     def test_control_characters_of_a_graffiti_are_not_printed(self):
@@ -135,6 +143,17 @@ class List(KeysTest):
         self.assertIn("2 keys; 1 more is disabled", output)
         self.assertNotIn(self.keys[2], output)
         self.assertIn("no keystore", holdfast("keys", "list", "--keystores", self.path("secrets"), code=1))
+
+    def test_an_empty_proposer_configuration_is_an_error(self) -> None:
+        for name, content in (("proposer-config.json", b""), ("proposer.yaml", b"\xef\xbb\xbf\r\n")):
+            with self.subTest(name):
+                file = os.path.join(self.folder, name)
+                with open(file, "wb") as empty:
+                    empty.write(content)
+                try:
+                    self.assertIn(f"{name} is empty", holdfast("keys", "list", "--keystores", self.folder, code=1))
+                finally:
+                    os.remove(file)
 
 
 class Backup(KeysTest):

@@ -64,6 +64,11 @@ class RulesTest(unittest.TestCase):
         self.expect("instance/a.cpp", 'get("/v1/presence", "/eth/v1/validators");\n', 0)
         self.expect("shared/protection/a.cpp", 'get("/v1/status");\n', 0)
 
+    def test_url_searches(self) -> None:
+        self.expect("cli/a.cpp", 'url.find("://");\n', 1)
+        self.expect("cli/a.cpp", 'url.starts_with("https://");\n', 1)
+        self.expect("cli/a.cpp", 'url = "https://" + host;\n', 0)
+
     def test_detached_tasks(self):
         self.expect("shared/net/a.cpp", "asio::co_spawn(io, f(), asio::detached);\n", 2)
         self.expect("tests/a.cpp", "co_spawn(io, f(), detached);  // detached\n", 1)
