@@ -18,7 +18,7 @@ struct DepositNetwork {
 };
 
 // A warning if some of `keys` have deposit data only for another network; otherwise empty. Reads deposit*.json in `path` and
-// beside the keystores of `folder`. Unreadable files are ignored, because the keys do not need them.
+// beside the keystores of `folder`. Also warns if a file that may hold their deposits is unreadable.
 [[nodiscard]] std::string foreign_deposit_warning(const std::string& path, const signing::KeyFolder& folder,
                                                   const std::vector<PublicKey>& keys, const DepositNetwork& network);
 // The withdrawal addresses in the same files' deposits for `keys`.
