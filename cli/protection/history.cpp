@@ -1,11 +1,13 @@
 #include "cli/protection/history.hpp"
 
 #include <cerrno>
+#include <filesystem>
 #include <fstream>
 #include <new>
 #include <set>
 #include <system_error>
 
+#include "shared/base/json_reader.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/progress.hpp"
 #include "shared/base/text.hpp"
@@ -15,8 +17,6 @@ namespace holdfast::cli {
 
 namespace {
 
-// Complete exports are large; only the latest records are sent to the protectors.
-constexpr std::size_t kHistoryBytesMax = std::size_t{16} << 30U;
 constexpr Duration kHistoryLimit = std::chrono::minutes{5};
 constexpr std::size_t kFutureNamedMax = 20;
 
@@ -31,8 +31,12 @@ bool may_begin_json_object(std::string_view start) {
 Result<std::string> read_history_text(const std::string& file) {
     std::ifstream stream{file, std::ios::binary};
     std::string content;
+    // A string that grows would take up to twice the file's size.
+    std::error_code unknown_size;
+    const std::uintmax_t size = std::filesystem::file_size(file, unknown_size);
+    if (!unknown_size && size <= kJsonBytesMax) content.reserve(size + kJsonPaddingBytes);
     std::string piece(std::size_t{64} << 10U, '\0');
-    while (stream && content.size() <= kHistoryBytesMax) {
+    while (stream && content.size() <= kJsonBytesMax) {
         stream.read(piece.data(), static_cast<std::streamsize>(piece.size()));
         const bool first = content.empty();
         content.append(piece, 0, static_cast<std::size_t>(stream.gcount()));
@@ -41,7 +45,8 @@ Result<std::string> read_history_text(const std::string& file) {
     if (!stream.is_open() || stream.bad()) {
         return failure(ErrorCode::kIo, "cannot read " + file + ": " + std::generic_category().message(errno));
     }
-    if (content.size() > kHistoryBytesMax) return failure(ErrorCode::kInvalidArgument, file + " is larger than 16 GiB");
+    if (content.size() > kJsonBytesMax)
+        return failure(ErrorCode::kInvalidArgument, file + " is larger than 4 GiB; export fewer validators at a time");
     Result<std::string> text = text_in(std::move(content));
     if (!text) return with_context(file, text.error());
     return text;

@@ -153,7 +153,8 @@ Task<void> Manager::decrypt_one(WorkerPool& workers, std::shared_ptr<Decryption>
 
 Task<Result<std::vector<Record>>> Manager::parse_history(std::string history) {
     if (history.empty()) co_return std::vector<Record>{};
-    auto work = [history = std::move(history), root = deps_.chain.genesis_validators_root] {
+    auto work = [history = std::move(history), root = deps_.chain.genesis_validators_root]() mutable {
+        history.reserve(history.size() + kJsonPaddingBytes);  // or the parser would hold a copy
         return std::optional{protection::parse_interchange(history, root)};
     };
     auto parsed = co_await deps_.workers.run(std::move(work));

@@ -6,7 +6,8 @@ holdfast_module(base
             parse_limits.cpp options_file.cpp resource_limits.cpp secret_files.cpp environment.cpp event_loop.cpp output.cpp
     LINKS holdfast_boost OpenSSL::Crypto spdlog::spdlog)
 # Private, so that dependent modules do not compile against these libraries.
-target_link_libraries(holdfast_base PRIVATE CLI11::CLI11 PkgConfig::PROMETHEUS PkgConfig::SYSTEMD PkgConfig::TOMLPLUSPLUS unistring)
+target_link_libraries(holdfast_base PRIVATE CLI11::CLI11 PkgConfig::PROMETHEUS PkgConfig::SIMDJSON PkgConfig::SYSTEMD
+    PkgConfig::TOMLPLUSPLUS unistring)
 # The commit is looked up at every build, and compiled into this one small file.
 set(version_source ${CMAKE_CURRENT_BINARY_DIR}/version.cpp)
 add_custom_target(holdfast_version BYPRODUCTS ${version_source} VERBATIM COMMENT "Looking up the commit"
@@ -14,5 +15,5 @@ add_custom_target(holdfast_version BYPRODUCTS ${version_source} VERBATIM COMMENT
             -P ${CMAKE_SOURCE_DIR}/cmake/write_version.cmake)
 target_sources(holdfast_base PRIVATE ${version_source})
 add_dependencies(holdfast_base holdfast_version)
-# jsoncpp trees are a separate library because the protector does not need them.
+# jsoncpp trees are a separate library because the protector reads JSON only with simdjson.
 holdfast_module(json_tree SOURCES json_tree.cpp LINKS base PkgConfig::JSONCPP)

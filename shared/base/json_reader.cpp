@@ -1,48 +1,47 @@
 #include "shared/base/json_reader.hpp"
 
+#include <simdjson.h>
 #include <unistr.h>
 
 #include <algorithm>
-#include <array>
+#include <optional>
 #include <utility>
 
-#include "shared/base/hex_digits.hpp"
+#include "shared/base/parse_limits.hpp"
 
 namespace holdfast {
 namespace {
 
+namespace ondemand = simdjson::ondemand;
+
+static_assert(kJsonPaddingBytes >= simdjson::SIMDJSON_PADDING && kJsonBytesMax <= simdjson::SIMDJSON_MAXSIZE_BYTES);
+
+constexpr std::string_view kJsonSpace = " \n\r\t";
 constexpr int kJsonDepthMax = 16;
 constexpr std::size_t kShownMax = 40;  // characters of input quoted in an error
-constexpr unsigned kReplacementCharacter = 0xFFFD;
 
-void append_character(std::string& to, unsigned code) {
-    constexpr std::ptrdiff_t kBytesMax = 4;
-    std::array<std::uint8_t, kBytesMax> bytes{};
-    const int size = u8_uctomb(bytes.data(), code, kBytesMax);
-    to.append(bytes.begin(), bytes.begin() + size);
+// simdjson's index takes four bytes for each token. A large document may have one token in three bytes; an EIP-3076 file has
+// one in five to ten.
+bool has_too_many_tokens(std::string_view text) {
+    constexpr std::size_t kAlwaysAllowed = 4'000'000;
+    return text.size() > kAlwaysAllowed && count_json_tokens(text) > std::max(kAlwaysAllowed, text.size() / 3);
 }
 
-}  // namespace
-
-void JsonReader::fail(std::string what) {
-    if (failed_) return;
-    failed_ = true;
-    line_ = 1 + static_cast<std::size_t>(std::ranges::count(text_.substr(0, at_), '\n'));
-    problem_ = std::move(what);
-}
-
-void JsonReader::fail_expecting(const std::string& what) { fail("expected " + what + ", found " + found_here()); }
-
-std::string JsonReader::found_here() const {
-    const std::string_view rest = text_.substr(std::min(at_, text_.size()));
-    if (rest.empty()) return "the end of the input";
-    std::size_t size = 0;
-    if (rest.front() == '"') {
-        size = rest.find_first_of("\"\n", 1);
-        size = size == std::string_view::npos ? rest.size() : size + 1;
-    } else {
-        size = std::max<std::size_t>(1, std::min(rest.find_first_of(",:]} \n\r\t"), rest.size()));
+// Replaces each byte that is not UTF-8 with '?'.
+void mask_invalid_utf8(std::string& text) {
+    const auto* const bytes = reinterpret_cast<const std::uint8_t*>(text.data());
+    std::size_t at = 0;
+    while (const std::uint8_t* invalid = u8_check(bytes + at, text.size() - at)) {
+        at = static_cast<std::size_t>(invalid - bytes);
+        text[at] = '?';
     }
+}
+
+// The first word or string of `rest`, for an error.
+std::string excerpt_of(std::string_view rest) {
+    if (rest.empty()) return "the end of the input";
+    const std::size_t end = rest.front() == '"' ? end_of_json_string(rest, 0) + 1 : rest.find_first_of(",:]} \n\r\t");
+    const std::size_t size = std::clamp<std::size_t>(end, 1, rest.size());
     std::string shown{rest.substr(0, std::min(size, kShownMax))};
     std::ranges::replace_if(
         shown, [](char c) { return c < 0x20 || c > 0x7E; }, '?');
@@ -50,234 +49,241 @@ std::string JsonReader::found_here() const {
     return shown;
 }
 
-void JsonReader::prepend_path(std::string_view name) {
-    const bool joined = path_.empty() || path_.front() == '[';
-    path_ = std::string{name.substr(0, kShownMax)} + (joined ? "" : ".") + path_;
+}  // namespace
+
+// On-Demand validates only what is read, and its behaviour after an error is undefined. So JsonReader reads every value exactly
+// once, and stops at the first error.
+struct JsonReader::Parser {
+    std::string copy;
+    // The text or its copy, with the same offsets. It is followed by a NUL, which On-Demand reads as an invalid token if the
+    // document is truncated.
+    std::string_view input;
+    ondemand::parser library;
+    ondemand::document document;
+    std::optional<ondemand::value> next;  // until it has been read
+
+    simdjson::error_code iterate(std::string_view padded) {
+        input = padded;
+        return library.iterate(input.data(), input.size(), input.size() + kJsonPaddingBytes).get(document);
+    }
+    std::string& make_copy(std::string_view text) {
+        copy.reserve(text.size() + kJsonPaddingBytes);
+        return copy.assign(text);
+    }
+    ondemand::value take() { return *std::exchange(next, std::nullopt); }
+    [[nodiscard]] std::size_t offset_of(const char* place) const { return static_cast<std::size_t>(place - input.data()); }
+    // The offset of the next token, or of the offending token after a syntax error.
+    std::size_t token_offset() {
+        const char* place = nullptr;
+        if (document.current_location().get(place) != simdjson::SUCCESS) return input.size();
+        return std::min(offset_of(place), input.size());
+    }
+};
+
+JsonReader::JsonReader(JsonText text, Form form) : text_{text.view}, form_{form}, parser_{std::make_unique<Parser>()} {
+    start(text.is_padded);
 }
 
-void JsonReader::prepend_path(std::size_t number) {
-    const bool joined = path_.empty() || path_.front() == '[';
-    path_ = "[" + std::to_string(number) + "]" + (joined ? "" : ".") + path_;
+JsonReader::~JsonReader() = default;
+
+void JsonReader::start(bool is_padded) {
+    const auto refuse = [this](const char* problem) {
+        failed_ = true;
+        problem_ = problem;
+    };
+    const std::size_t first = std::min(text_.find_first_not_of(kJsonSpace), text_.size());
+    if (!text_.substr(first).starts_with('{') && !text_.substr(first).starts_with('[')) {
+        return fail_expecting("a JSON object or array", first);
+    }
+    if (has_too_many_tokens(text_)) return refuse("the JSON has too many values for its size");
+    simdjson::error_code error = parser_->iterate(is_padded ? text_ : parser_->make_copy(text_));
+    if (error == simdjson::UTF8_ERROR) {
+        // Stored files may have such bytes in strings. A string without escapes is taken from the text, and keeps them.
+        mask_invalid_utf8(parser_->make_copy(text_));
+        error = parser_->iterate(parser_->copy);
+    }
+    if (error == simdjson::SUCCESS) error = parser_->document.get_value().get(parser_->next.emplace());
+    switch (error) {
+        case simdjson::SUCCESS: return;
+        case simdjson::UNCLOSED_STRING: return refuse("invalid JSON: a quote is missing, or the text is truncated");
+        case simdjson::UNESCAPED_CHARS: return refuse("invalid JSON: a string contains a line break or control character");
+        // Later versions of simdjson check the last bracket first.
+        case simdjson::INCOMPLETE_ARRAY_OR_OBJECT: return refuse("invalid JSON: the text is truncated, or has trailing text");
+        case simdjson::MEMALLOC: return refuse("not enough memory to parse the JSON");
+        default: return refuse(simdjson::error_message(error));
+    }
 }
+
+std::size_t JsonReader::at() const {
+    if (failed_) return 0;
+    const std::size_t token = parser_->token_offset();
+    return parser_->next ? token : text_.substr(0, token).find_last_not_of(kJsonSpace) + 1;
+}
+
+void JsonReader::fail(std::string what) { fail_at(at(), std::move(what)); }
+
+void JsonReader::fail_at(std::size_t offset, std::string what) {
+    if (failed_) return;
+    line_ = 1 + static_cast<std::size_t>(std::ranges::count(text_.substr(0, offset), '\n'));
+    failed_ = true;
+    problem_ = std::move(what);
+}
+
+void JsonReader::fail_expecting(const std::string& what, std::size_t offset) {
+    if (!failed_) fail_at(offset, "expected " + what + ", found " + excerpt_of(text_.substr(offset)));
+}
+
+void JsonReader::prepend_path(const std::string& step) { path_ = step + (path_.empty() || path_[0] == '[' ? "" : ".") + path_; }
 
 Result<void> JsonReader::result() const {
     if (!failed_) return success();
+    if (line_ == 0) return failure(ErrorCode::kMalformed, problem_);
     return failure(ErrorCode::kMalformed,
                    "line " + std::to_string(line_) + (path_.empty() ? "" : ", " + path_) + ": " + problem_);
 }
 
-void JsonReader::skip_space() {
-    while (at_ < text_.size() && (text_[at_] == ' ' || text_[at_] == '\n' || text_[at_] == '\r' || text_[at_] == '\t')) ++at_;
+bool JsonReader::has_value() {
+    if (!failed_ && !parser_->next) fail("the value was read twice");
+    return !failed_;
 }
 
-char JsonReader::peek() {
-    skip_space();
-    return at_ < text_.size() ? text_[at_] : '\0';
+void JsonReader::check_value_was_read() {
+    if (!failed_ && parser_->next) fail("unexpected value");
 }
 
-void JsonReader::expect(char c) {
+bool JsonReader::is_string() { return has_value() && text_.substr(at()).starts_with('"'); }
+
+void JsonReader::enter() {
+    if (++depth_ > kJsonDepthMax) fail("nested too deeply");
+}
+
+void JsonReader::object(const std::function<void(std::string_view)>& on_member) {
+    if (!has_value()) return;
+    const std::size_t from = at();
+    ondemand::object members;
+    if (parser_->take().get_object().get(members) != simdjson::SUCCESS) return fail_expecting("'{'", from);
+    enter();
     if (failed_) return;
-    if (peek() != c || at_ >= text_.size()) return fail_expecting(c == '"' ? "a string" : std::string{"'"} + c + "'");
-    ++at_;
+    for (auto member : members) {
+        ondemand::field field;
+        if (std::move(member).get(field) != simdjson::SUCCESS) {
+            return fail_expecting("the next field or '}'", parser_->token_offset());
+        }
+        const std::string_view name = until_quote(field.key().raw());
+        if (failed_) return;
+        parser_->next = field.value();
+        on_member(name);
+        check_value_was_read();
+        if (failed_) return prepend_path(std::string{name.substr(0, kShownMax)});
+    }
+    --depth_;
 }
 
-// False if the container is empty or missing.
-bool JsonReader::enter(char open, char close) {
-    expect(open);
-    if (failed_) return false;
-    if (++depth_ > kJsonDepthMax) {
-        fail("nested too deeply");
-        return false;
+void JsonReader::array(const std::function<void()>& on_item) {
+    if (!has_value()) return;
+    const std::size_t from = at();
+    ondemand::array items;
+    if (parser_->take().get_array().get(items) != simdjson::SUCCESS) return fail_expecting("'['", from);
+    enter();
+    if (failed_) return;
+    std::size_t number = 0;
+    for (auto item : items) {
+        if (std::move(item).get(parser_->next.emplace()) != simdjson::SUCCESS) {
+            return fail_expecting("',' or ']'", parser_->token_offset());
+        }
+        on_item();
+        check_value_was_read();
+        if (failed_) return prepend_path("[" + std::to_string(number) + "]");
+        ++number;
     }
-    if (peek() != close) return true;
-    ++at_;
     --depth_;
-    return false;
 }
 
-bool JsonReader::next_item(char close) {
-    if (failed_) return false;
-    if (peek() == ',') {
-        ++at_;
-        return true;
-    }
-    expect(close);
-    --depth_;
-    return false;
+// The string that begins at `first`, which simdjson has found to be closed. get_string() would copy every string, and double
+// the memory for an import.
+std::string_view JsonReader::until_quote(const char* first) {
+    const std::string_view rest = text_.substr(parser_->offset_of(first));
+    const std::string_view content = rest.substr(0, rest.find('"'));
+    if (content.find('\\') == std::string_view::npos) return content;
+    fail("expected a string without escapes");
+    return {};
 }
 
 std::string_view JsonReader::plain_string() {
-    expect('"');
-    if (failed_) return {};
-    const std::size_t from = at_;
-    while (at_ < text_.size() && text_[at_] != '"') {
-        if (text_[at_] == '\\' || static_cast<unsigned char>(text_[at_]) < 0x20) {
-            fail("expected a string without escapes or control characters");
-            return {};
-        }
-        ++at_;
-    }
-    const std::string_view value = text_.substr(from, at_ - from);
-    expect('"');
-    return failed_ ? std::string_view{} : value;
-}
-
-void JsonReader::escape(std::string& to) {
-    static constexpr std::string_view kNames = "\"\\/bfnrt";
-    static constexpr std::string_view kValues = "\"\\/\b\f\n\r\t";
-    const char name = at_ < text_.size() ? text_[at_] : '\0';
-    ++at_;
-    if (const auto found = kNames.find(name); name != '\0' && found != std::string_view::npos) {
-        to += kValues[found];
-        return;
-    }
-    if (name != 'u') return fail("invalid escape sequence in a string");
-    const unsigned first = code_unit();
-    // Code points above 16 bits are written as a surrogate pair. A lone surrogate is not a character.
-    const bool is_surrogate = first >= 0xD800 && first < 0xE000;
-    const bool starts_pair = is_surrogate && first < 0xDC00 && text_.substr(at_).starts_with("\\u");
-    if (!starts_pair) return append_character(to, is_surrogate ? kReplacementCharacter : first);
-    const std::size_t from = at_;
-    at_ += 2;
-    const unsigned second = code_unit();
-    const bool is_pair = second >= 0xDC00 && second < 0xE000;
-    if (!is_pair) at_ = from;
-    append_character(to, is_pair ? 0x10000 + ((first - 0xD800) << 10U) + (second - 0xDC00) : kReplacementCharacter);
-}
-
-unsigned JsonReader::code_unit() {
-    unsigned code = 0;
-    for (int i = 0; i < 4; ++i) {
-        const std::uint8_t digit = at_ < text_.size() ? hex_digits::value_of(text_[at_]) : hex_digits::kNone;
-        if (digit == hex_digits::kNone) {
-            fail("invalid escape sequence in a string");
-            return 0;
-        }
-        code = code * 16 + digit;
-        ++at_;
-    }
-    return code;
+    if (!has_value()) return {};
+    const std::size_t from = at();
+    ondemand::raw_json_string raw;
+    if (parser_->take().get_raw_json_string().get(raw) == simdjson::SUCCESS) return until_quote(raw.raw());
+    fail_expecting("a string", from);
+    return {};
 }
 
 std::string JsonReader::string() {
-    expect('"');
-    std::string value;
-    while (!failed_) {
-        if (at_ >= text_.size() || static_cast<unsigned char>(text_[at_]) < 0x20) {
-            fail("unterminated string");
-            break;
-        }
-        const char c = text_[at_++];
-        if (c == '"') break;
-        if (c == '\\') {
-            escape(value);
-        } else {
-            value += c;
-        }
-    }
-    return value;
+    if (!is_string() || parser_->next->raw_json_token().find('\\') == std::string_view::npos)
+        return std::string{plain_string()};
+    std::string_view value;
+    if (parser_->take().get_string().get(value) != simdjson::SUCCESS) fail("invalid escape sequence in a string");
+    return std::string{value};
 }
 
 std::uint64_t JsonReader::decimal() {
-    if (failed_) return 0;
-    const bool quoted = peek() == '"';
-    if (!quoted && form_ == Form::kLenient) return count();
-    const std::size_t from = at_;
-    const auto value = quoted ? parse_decimal(plain_string()) : failure(ErrorCode::kMalformed, "");
-    if (failed_) return 0;
-    if (value) return value.value();
-    at_ = from;
-    fail_expecting("a whole number in quotes");
+    const std::size_t from = at();
+    if (is_string()) {
+        const Result<std::uint64_t> value = parse_decimal(plain_string());
+        if (value) return value.value();
+    } else if (form_ == Form::kLenient) {
+        return count();
+    }
+    fail_expecting("a whole number in quotes", from);
     return 0;
 }
 
 std::uint64_t JsonReader::count() {
-    if (failed_) return 0;
-    skip_space();
-    const std::size_t from = at_;
-    while (at_ < text_.size() && text_[at_] >= '0' && text_[at_] <= '9') ++at_;
-    const auto value = parse_decimal(text_.substr(from, at_ - from));
-    // Rejects "2.5" and "2e3", which also start with an integer.
-    const bool ends = at_ >= text_.size() || std::string_view{",]} \n\r\t"}.find(text_[at_]) != std::string_view::npos;
-    if (value && ends) return value.value();
-    at_ = from;
-    fail_expecting("a whole number");
-    return 0;
-}
-
-bool JsonReader::null() {
-    if (failed_ || peek() != 'n' || !text_.substr(at_).starts_with("null")) return false;
-    at_ += 4;
-    return true;
-}
-
-bool JsonReader::boolean() {
-    if (failed_) return false;
-    skip_space();
-    const std::string_view rest = text_.substr(at_);
-    const bool value = rest.starts_with("true");
-    if (!value && !rest.starts_with("false")) {
-        fail_expecting("true or false");
-        return false;
-    }
-    at_ += value ? 4 : 5;
+    if (!has_value()) return 0;
+    const std::size_t from = at();
+    std::uint64_t value = 0;
+    if (parser_->take().get_uint64().get(value) != simdjson::SUCCESS) fail_expecting("a whole number", from);
     return value;
 }
 
-void JsonReader::lenient_hex(std::uint8_t* data, std::size_t size) {
-    const std::size_t from = at_;
-    if (from_hex(plain_string(), data, size) || failed_) return;
-    at_ = from;
-    fail_expecting("0x and " + std::to_string(2 * size) + " hexadecimal digits");
+bool JsonReader::boolean() {
+    if (!has_value()) return false;
+    const std::size_t from = at();
+    bool value = false;
+    if (parser_->take().get_bool().get(value) != simdjson::SUCCESS) fail_expecting("true or false", from);
+    return value;
+}
+
+bool JsonReader::null() {
+    bool is_null = false;
+    if (!has_value() || parser_->next->is_null().get(is_null) != simdjson::SUCCESS) return false;
+    if (is_null) parser_->next.reset();
+    return is_null;
 }
 
 void JsonReader::hex(std::uint8_t* data, std::size_t size) {
-    if (failed_) return;
-    const bool quoted = peek() == '"';
-    const std::size_t from = at_++;
-    // "0x", the digits and the closing quote.
-    if (!quoted || text_.size() < at_ + 2 * size + 3 || text_[at_] != '0' || text_[at_ + 1] != 'x' ||
-        text_[at_ + 2 + 2 * size] != '"') {
-        at_ = from;
-        if (form_ == Form::kLenient && quoted) return lenient_hex(data, size);
-        return fail_expecting("0x and " + std::to_string(2 * size) + " hexadecimal digits");
-    }
-    const char* digits = text_.data() + at_ + 2;
-    std::uint8_t bad = 0;
-    for (std::size_t i = 0; i < size; ++i) {
-        const std::uint8_t high = hex_digits::value_of(digits[2 * i]);
-        const std::uint8_t low = hex_digits::value_of(digits[2 * i + 1]);
-        bad = static_cast<std::uint8_t>(bad | ((high | low) & 0xF0U));
-        data[i] = static_cast<std::uint8_t>((high << 4U) | low);
-    }
-    if (bad != 0) {
-        at_ = from;
-        return fail_expecting("hexadecimal digits");
-    }
-    at_ += 2 * size + 3;
+    const std::size_t from = at();
+    const std::string_view text = is_string() ? plain_string() : std::string_view{};
+    if (failed_ || ((form_ == Form::kLenient || text.starts_with("0x")) && from_hex(text, data, size))) return;
+    fail_expecting("0x and " + std::to_string(2 * size) + " hexadecimal digits", from);
 }
 
 void JsonReader::skip() {
-    if (failed_) return;
-    switch (peek()) {
-        case '{': return object([this](std::string_view) { skip(); });
-        case '[': return array([this] { skip(); });
-        case '"': static_cast<void>(string()); return;
-        default: break;
-    }
-    const std::size_t from = at_;
-    while (at_ < text_.size() && std::string_view{",]} \n\r\t"}.find(text_[at_]) == std::string_view::npos) ++at_;
-    const std::string_view word = text_.substr(from, at_ - from);
-    const bool number = !word.empty() && word.find_first_not_of("+-.0123456789eE") == std::string_view::npos;
-    if (number || word == "true" || word == "false" || word == "null") return;
-    at_ = from;
-    fail_expecting("a value");
+    if (!has_value()) return;
+    const std::size_t from = at();
+    ondemand::json_type type{};
+    if (parser_->next->type().get(type) != simdjson::SUCCESS) return fail_expecting("a value", from);
+    if (type == ondemand::json_type::object) return object([this](std::string_view) { skip(); });
+    if (type == ondemand::json_type::array) return array([this] { skip(); });
+    if (type == ondemand::json_type::string) return static_cast<void>(string());
+    if (type == ondemand::json_type::boolean) return static_cast<void>(boolean());
+    if (!null() && parser_->take().get_double().error() != simdjson::SUCCESS) fail_expecting("a value", from);
 }
 
 void JsonReader::end() {
     if (failed_) return;
-    skip_space();
-    if (at_ != text_.size()) fail("unexpected trailing text: " + found_here());
+    const std::size_t token = parser_->token_offset();
+    if (token != text_.size()) fail_at(token, "unexpected trailing text: " + excerpt_of(text_.substr(token)));
 }
 
 }  // namespace holdfast

@@ -1,9 +1,15 @@
-// A strict, single-pass JSON reader that builds no tree, because a request may carry 100,000 keys. After the first error every
-// call is a no-op, so callers check result() once at the end. Errors give the line, the field and the offending text. For
-// random access to values, use json_tree.hpp.
+// Reads typed values from a JSON document in the order of the text. simdjson's On-Demand API does the parsing and builds no
+// tree, because a request may carry 100,000 keys. This class adds the types, the limits and the errors, which give the line,
+// the field and the offending text. After the first error every call is a no-op, so callers check result() once at the end.
+// For random access to values, use json_tree.hpp.
+//
+// The document is an object or an array with at most 16 levels. Duplicate fields reach the caller: json_fields.hpp refuses
+// them.
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -12,36 +18,36 @@
 
 namespace holdfast {
 
+inline constexpr std::size_t kJsonBytesMax = 0xFFFF'FFFF;  // simdjson's limit
+// simdjson reads up to this many bytes past the end of its input.
+inline constexpr std::size_t kJsonPaddingBytes = 64;
+
+// A view of a document. A std::string with kJsonPaddingBytes of spare capacity is parsed in place; any other text is copied.
+struct JsonText {
+    // NOLINTBEGIN(google-explicit-constructor): converts like std::string_view
+    JsonText(std::string_view text) : view{text} {}
+    JsonText(const char* text) : view{text} {}
+    JsonText(const std::string& text) : view{text}, is_padded{text.capacity() - text.size() >= kJsonPaddingBytes} {}
+    // NOLINTEND(google-explicit-constructor)
+
+    std::string_view view;
+    bool is_padded{false};
+};
+
 class JsonReader {
 public:
     // kLenient is for files written by other programs: numbers may be unquoted, and hex strings may lack the 0x prefix.
     enum class Form : std::uint8_t { kStrict, kLenient };
 
-    explicit JsonReader(std::string_view text, Form form = Form::kStrict) : text_{text}, form_{form} {}
+    // The text must outlive the reader.
+    explicit JsonReader(JsonText text, Form form = Form::kStrict);
+    JsonReader(const JsonReader&) = delete;
+    JsonReader& operator=(const JsonReader&) = delete;
+    ~JsonReader();
 
-    // Calls on_member(name) for each member; it must read the value.
-    template <class F>
-    void object(F on_member) {
-        if (!enter('{', '}')) return;
-        do {
-            const std::string_view name = plain_string();
-            expect(':');
-            if (failed()) return;
-            on_member(name);
-            if (failed()) return prepend_path(name);
-        } while (next_item('}'));
-    }
-
-    template <class F>
-    void array(F on_item) {
-        if (!enter('[', ']')) return;
-        std::size_t number = 0;
-        do {
-            on_item();
-            if (failed()) return prepend_path(number);
-            ++number;
-        } while (next_item(']'));
-    }
+    // Calls on_member(name) for each member; it must read the value. Names must not contain escapes.
+    void object(const std::function<void(std::string_view)>& on_member);
+    void array(const std::function<void()>& on_item);
 
     // A string without escapes, as a view into the text.
     std::string_view plain_string();
@@ -59,45 +65,45 @@ public:
         hex(value.data(), Bytes::kSize);
         return value;
     }
-    // Skips one value of any type.
+    // Validates and skips one value of any type.
     void skip();
     // Fails if anything but whitespace follows.
     void end();
 
-    // The number of characters read so far.
-    [[nodiscard]] std::size_t at() const { return at_; }
+    // The offset at which the next value begins or, once it has been read, ends.
+    [[nodiscard]] std::size_t at() const;
 
     void fail(std::string what);
     [[nodiscard]] bool failed() const { return failed_; }
-    // kMalformed with the first error: "line 12, data[3].pubkey: expected ..., found ...".
+    // kMalformed with the first error: "line 12, data[3].pubkey: expected ..., found ...". An unclosed string and a control
+    // character in a string are found before any value is read, so their errors have no location.
     [[nodiscard]] Result<void> result() const;
 
 private:
+    struct Parser;
+
     std::string_view text_;
     Form form_;
-    std::size_t at_{0};
+    std::unique_ptr<Parser> parser_;
     int depth_{0};
     bool failed_{false};
-    std::size_t line_{0};  // of the error
+    std::size_t line_{0};  // of the error; 0 if unknown
     std::string path_;     // JSON path of the error, built while the calls unwind
     std::string problem_;
 
-    void skip_space();
-    [[nodiscard]] char peek();
-    void expect(char c);
-    bool enter(char open, char close);
-    bool next_item(char close);
+    void start(bool is_padded);
+    // Whether the next value can be read. Fails if there is none.
+    bool has_value();
+    bool is_string();
+    std::string_view until_quote(const char* first);
+    void enter();
+    void check_value_was_read();
     void hex(std::uint8_t* data, std::size_t size);
-    void lenient_hex(std::uint8_t* data, std::size_t size);
     // Prepends a field name or an array index to the path of the error.
-    void prepend_path(std::string_view name);
-    void prepend_path(std::size_t number);
-    // Calls fail() with "expected WHAT, found ...".
-    void fail_expecting(const std::string& what);
-    [[nodiscard]] std::string found_here() const;
-    void escape(std::string& to);
-    // Reads the four hex digits of a Unicode escape.
-    unsigned code_unit();
+    void prepend_path(const std::string& step);
+    void fail_at(std::size_t offset, std::string what);
+    // Fails with "expected WHAT, found ...", and quotes the text at `offset`.
+    void fail_expecting(const std::string& what, std::size_t offset);
 };
 
 }  // namespace holdfast

@@ -184,4 +184,19 @@ std::size_t count_json_values(std::string_view text) {
     return values;
 }
 
+std::size_t count_json_tokens(std::string_view text) {
+    const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+    std::size_t tokens = 0;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        const char c = text[at];
+        // Outside a string this is invalid, and the next quote may not open one.
+        if (c == '\\') return tokens + text.size() - at;
+        const bool is_space = c == ' ' || c == '\n' || c == '\r' || c == '\t';
+        const bool continues_number = is_digit(c) && at > 0 && is_digit(text[at - 1]);
+        if (!is_space && !continues_number) ++tokens;
+        if (c == '"') at = end_of_json_string(text, at);
+    }
+    return tokens;
+}
+
 }  // namespace holdfast

@@ -30,5 +30,7 @@ struct TextPosition {
 [[nodiscard]] std::size_t end_of_json_string(std::string_view text, std::size_t from);
 // An upper bound of the number of values. A tree takes about 100 bytes for each.
 [[nodiscard]] std::size_t count_json_values(std::string_view text);
+// An upper bound of the number of tokens: values, names and punctuation.
+[[nodiscard]] std::size_t count_json_tokens(std::string_view text);
 
 }  // namespace holdfast

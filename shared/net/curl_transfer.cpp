@@ -11,6 +11,7 @@
 #include <system_error>
 
 #include "shared/base/assert.hpp"
+#include "shared/base/json_reader.hpp"
 #include "shared/base/text.hpp"
 #include "shared/base/types.hpp"
 #include "shared/net/failures.hpp"
@@ -258,10 +259,8 @@ void CurlTransfer::make_room() {
     const auto said = find_header(headers_, "content-length");
     if (!said || request_.method == "HEAD") return;
     const Result<std::uint64_t> length = parse_decimal(*said);
-    // simdjson reads past the end of its input, and needs a copy of a body without spare capacity.
-    constexpr std::size_t kSpareBytes = 64;
     if (length && length.value() > 0)
-        reserve_body(std::min<std::size_t>(length.value(), options_.response_bytes_max) + kSpareBytes);
+        reserve_body(std::min<std::size_t>(length.value(), options_.response_bytes_max) + kJsonPaddingBytes);
 }
 
 // Faulting in megabytes as 4 KiB pages takes longer than receiving them.

@@ -11,6 +11,7 @@
 #include <ctime>
 #include <optional>
 
+#include "shared/base/json_reader.hpp"
 #include "shared/base/text.hpp"
 
 namespace holdfast::net {
@@ -33,7 +34,7 @@ struct GrowingBody {
 
         void init(const boost::optional<std::uint64_t>& length, boost::system::error_code& error) {
             constexpr std::uint64_t kReservedMax = 16U << 20U;
-            if (length) body_.reserve(static_cast<std::size_t>(std::min(*length, kReservedMax)));
+            if (length) body_.reserve(static_cast<std::size_t>(std::min(*length, kReservedMax)) + kJsonPaddingBytes);
             error = {};
         }
         template <class Buffers>

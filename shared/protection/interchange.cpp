@@ -15,8 +15,8 @@ constexpr std::string_view kFormatVersion = "5";
 // What the file says of itself, and what it says of validators, in whatever order.
 class Reader {
 public:
-    Reader(std::string_view text, const Progress& progress)
-        : json_{text, JsonReader::Form::kLenient}, size_{text.size()}, progress_{progress} {}
+    Reader(JsonText text, const Progress& progress)
+        : json_{text, JsonReader::Form::kLenient}, size_{text.view.size()}, progress_{progress} {}
 
     Result<std::vector<MemberRecords::Entry>> read(const Root& genesis_validators_root) {
         json_.object([this](std::string_view name) {
@@ -179,7 +179,7 @@ void write_entry(JsonWriter& json, const MemberRecords::Entry& entry) {
 
 }  // namespace
 
-Result<std::vector<MemberRecords::Entry>> parse_interchange(std::string_view json, const Root& genesis_validators_root,
+Result<std::vector<MemberRecords::Entry>> parse_interchange(JsonText json, const Root& genesis_validators_root,
                                                             const Progress& progress) {
     return Reader{json, progress}.read(genesis_validators_root);
 }

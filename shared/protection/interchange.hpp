@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "shared/base/json_reader.hpp"
 #include "shared/base/progress.hpp"
 #include "shared/base/result.hpp"
 #include "shared/protection/rejoin.hpp"
@@ -19,8 +20,7 @@ inline constexpr std::size_t kInterchangeBytesMax = 256U << 20U;
 // One entry a validator, the highest source, target and slot of all its records, each message's signing root kept where the
 // highest mark is one message of the file. kMalformed (what and where), kRefused (another genesis validators root, another
 // format version). All or nothing. `progress` counts bytes, at most a hundred times.
-[[nodiscard]] Result<std::vector<MemberRecords::Entry>> parse_interchange(std::string_view json,
-                                                                          const Root& genesis_validators_root,
+[[nodiscard]] Result<std::vector<MemberRecords::Entry>> parse_interchange(JsonText json, const Root& genesis_validators_root,
                                                                           const Progress& progress = {});
 
 [[nodiscard]] std::string render_interchange(std::span<const MemberRecords::Entry> entries,

@@ -29,8 +29,13 @@ void expect_skipped(std::string_view text) {
     JsonReader reader{text};
     reader.skip();
     reader.end();
-    if (reader.result()) return;
-    fuzz::require(!reader.result().error().message.empty(), "a failure without a sentence");
+    if (reader.failed()) fuzz::require(!reader.result().error().message.empty(), "a failure without a sentence");
+    std::string padded{text};
+    padded.reserve(text.size() + kJsonPaddingBytes);
+    JsonReader in_place{padded};
+    in_place.skip();
+    in_place.end();
+    fuzz::require(in_place.failed() == reader.failed(), "a text and its copy are read differently");
 }
 
 }  // namespace

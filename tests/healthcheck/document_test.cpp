@@ -192,7 +192,7 @@ TEST(HealthDocument, Hostile) {
     EXPECT_NE(why_malformed(whole + "{}"), "");
     EXPECT_NE(why_malformed(std::string(4, '\0')), "");
     EXPECT_THAT(why_malformed(std::string(100'000, '{')), HasSubstr("expected"));
-    EXPECT_THAT(why_malformed(R"({"x":)" + std::string(100'000, '[')), HasSubstr("nested too deeply"));
+    EXPECT_THAT(why_malformed(R"({"x":)" + std::string(100'000, '[') + "}"), HasSubstr("nested too deeply"));
     EXPECT_THAT(why_malformed(std::string(kHealthBytesMax + 1, ' ')), HasSubstr("1048577 bytes"));
     std::string checks;
     for (int i = 0; i < 300; ++i) checks += R"({"name":"","ok":true,"since":"2026-11-21T10:30:00.125Z","detail":""},)";

@@ -102,14 +102,14 @@ struct StoredParts {
     std::vector<std::string_view> settings{};
 };
 
-Result<StoredParts> split_stored(std::string_view text) {
+Result<StoredParts> split_stored(JsonText text) {
     StoredParts parts;
     std::string head;
     JsonReader reader{text};
     const auto next_value = [&] {
         const std::size_t from = reader.at();
         reader.skip();
-        return text.substr(from, reader.at() - from);
+        return text.view.substr(from, reader.at() - from);
     };
     reader.object([&](std::string_view name) {
         const bool has_rows = name == "keys" || name == "settings";
@@ -463,7 +463,7 @@ std::string KeyRegistry::render() const {
     return text.take_line();
 }
 
-Result<KeyRegistry> KeyRegistry::parse(std::string_view text, const std::string& owner) {
+Result<KeyRegistry> KeyRegistry::parse(JsonText text, const std::string& owner) {
     HOLDFAST_TRY(const StoredParts parts, split_stored(text));
     const Json::Value& file = parts.head;
     HOLDFAST_TRY(const std::uint64_t version, required_number(file, "version"));
@@ -501,7 +501,7 @@ Result<KeyRegistry> KeyRegistry::parse(std::string_view text, const std::string&
     return registry;
 }
 
-Result<StoredAlarms> KeyRegistry::parse_alarms(std::string_view text) {
+Result<StoredAlarms> KeyRegistry::parse_alarms(JsonText text) {
     HOLDFAST_TRY(const StoredParts parts, split_stored(text));
     return StoredAlarms::read(parts.head["alarms"]);
 }

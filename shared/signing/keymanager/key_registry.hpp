@@ -14,6 +14,7 @@
 
 #include <json/forwards.h>
 
+#include "shared/base/json_reader.hpp"
 #include "shared/base/result.hpp"
 #include "shared/base/time.hpp"
 #include "shared/base/types.hpp"
@@ -151,9 +152,9 @@ public:
 
     // The file format. parse() returns kMalformed for invalid input.
     [[nodiscard]] std::string render() const;
-    [[nodiscard]] static Result<KeyRegistry> parse(std::string_view text, const std::string& owner);
+    [[nodiscard]] static Result<KeyRegistry> parse(JsonText text, const std::string& owner);
     // Skips the rows, so it is fast with any number of keys.
-    [[nodiscard]] static Result<StoredAlarms> parse_alarms(std::string_view text);
+    [[nodiscard]] static Result<StoredAlarms> parse_alarms(JsonText text);
 
 private:
     struct Change {

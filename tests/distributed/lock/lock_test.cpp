@@ -113,7 +113,7 @@ TEST(Lock, MalformedLock_ErrorNamesLineAndField) {
     EXPECT_EQ(failure_of(replaced(json, "\"threshold\": 2", "\"threshold\": -2")),
               "line 26, cluster_definition.threshold: expected a whole number, found -2");
     EXPECT_EQ(failure_of(replaced(json, "\"distributed_public_key\": \"0x06", "\"distributed_public_key\": \"0xg6")),
-              "line 47, distributed_validators[0].distributed_public_key: expected hexadecimal digits, found "
+              "line 47, distributed_validators[0].distributed_public_key: expected 0x and 96 hexadecimal digits, found "
               "\"0xg600000000000000000000000000000000000... (100 characters)");
     EXPECT_EQ(failure_of(replaced(json, "\"uuid\"", "\"name\"")), "line 22, cluster_definition.name: duplicate field");
     EXPECT_EQ(failure_of(replaced(json, "\"uuid\"", "\"uid\"")), "line 44, cluster_definition: uuid is missing");

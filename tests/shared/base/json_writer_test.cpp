@@ -56,10 +56,12 @@ TEST(JsonWriter, StringsRoundTrip) {
     for (const std::string& text :
          {all, std::string{"\"\\\"\\"}, std::string{"Z\xC3\xBCrich \xF0\x9F\x94\x91"}, std::string{}}) {
         JsonWriter json;
-        json.value(text);
+        json.array([&] { json.value(text); });
         const std::string said = json.take();
         JsonReader reader{said};
-        EXPECT_EQ(reader.string(), text);
+        std::string read = "nothing";
+        reader.array([&] { read = reader.string(); });
+        EXPECT_EQ(read, text);
         reader.end();
         EXPECT_TRUE(reader.result()) << said;
     }

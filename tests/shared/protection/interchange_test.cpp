@@ -89,7 +89,7 @@ TEST(Interchange, WhatIsWrong_WithItsLineItsFieldAndWhatStandsThere) {
     EXPECT_EQ(why_not(start + R"({"pubkey":"0x12"}]})"),
               "line 3, data[1].pubkey: expected 0x and 96 hexadecimal digits, found \"0x12\"");
     EXPECT_EQ(why_not(start + R"({"pubkey":7}]})"), "line 3, data[1].pubkey: expected 0x and 96 hexadecimal digits, found 7");
-    EXPECT_EQ(why_not(start), "line 3, data[1]: expected '{', found the end of the input");
+    EXPECT_EQ(why_not(start + "]}"), "line 3, data[1]: expected '{', found ]");
     EXPECT_THAT(why_not(start + "{\"signed_blocks\":[{\"slot\":2.5}]}]}"),
                 HasSubstr("slot: expected a whole number, found 2.5"));
     EXPECT_THAT(why_not(start + "{\"pubkey\":\"" + std::string(200, 'a') + "\"}]}"), HasSubstr("... (202 characters)"));
