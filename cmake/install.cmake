@@ -6,7 +6,8 @@ set(made ${CMAKE_BINARY_DIR}/installed)
 cmake_path(GET CMAKE_CURRENT_LIST_DIR PARENT_PATH root)
 list(JOIN CMAKE_CROSSCOMPILING_EMULATOR " " emulator)
 
-foreach(program holdfast holdfast-primary holdfast-secondary holdfast-protector holdfast-signer holdfast-relayer holdfast-sidecar holdfast-sim)
+foreach(program holdfast holdfast-primary holdfast-secondary holdfast-dv-node holdfast-protector holdfast-signer holdfast-relayer
+        holdfast-sidecar holdfast-sim)
     if(HOLDFAST_PREBUILT)
         set(executable ${HOLDFAST_PREBUILT}/${program})
         install(PROGRAMS ${executable} DESTINATION bin)
@@ -14,7 +15,10 @@ foreach(program holdfast holdfast-primary holdfast-secondary holdfast-protector 
         set(executable $<TARGET_FILE:${program}>)
         install(TARGETS ${program} RUNTIME DESTINATION bin)
     endif()
-    install(FILES ${root}/packaging/completion/holdfast.bash DESTINATION share/bash-completion/completions RENAME ${program})
+    # Nobody types this one: the primary and the secondary start it.
+    if(NOT program STREQUAL holdfast-dv-node)
+        install(FILES ${root}/packaging/completion/holdfast.bash DESTINATION share/bash-completion/completions RENAME ${program})
+    endif()
     set(section 8)
     if(program MATCHES "^holdfast(-sim)?$")
         set(section 1)

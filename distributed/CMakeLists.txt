@@ -27,3 +27,13 @@ holdfast_module(distributed_operations
         operations/combination.cpp operations/lock_lookup.cpp
     LINKS distributed protection net ethereum base OpenSSL::Crypto PkgConfig::JSONCPP)
 target_link_libraries(holdfast_distributed_operations PRIVATE PkgConfig::TOMLPLUSPLUS)
+
+# What makes an instance a node, and the validator API for third-party clients.
+holdfast_module(distributed_instance
+    SOURCES instance/distributed_runtime.cpp instance/engine_peers.cpp instance/node_extension.cpp instance/node_options.cpp
+        instance/registration_follower.cpp instance/share_history.cpp instance/share_watch.cpp instance/signature_tester.cpp
+        validator_api/block_calls.cpp validator_api/client_api.cpp validator_api/client_calls.cpp
+        validator_api/delegating_signer.cpp validator_api/returned_block.cpp
+    LINKS distributed_duties distributed instance)
+# StakeWise comes later in the build, because it uses this folder.
+holdfast_program(holdfast-dv-node SOURCES main.cpp LINKS holdfast_stakewise_instance primary secondary)

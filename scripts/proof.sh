@@ -72,6 +72,8 @@ prove() {
         case " $at_once " in *" $word "*) exec python3 -m "$@" ;; esac
     done
     if [ -n "$root_for" ] && [ "$(id -u)" != 0 ]; then die "scripts/prove $(basename "$0") $root_for: run it as root"; fi
+    # The primary and the secondary may start this program in their place.
+    [[ " $targets " != *" holdfast-primary "* ]] || targets+=" holdfast-dv-node"
     # These variables are space-separated lists.
     # shellcheck disable=SC2086
     {

@@ -42,10 +42,10 @@ public:
     Task<bool> block_contents(duties::Proposal& proposal, WaitForInclusion wait_for_inclusion) override;
     [[nodiscard]] Result<void> check_payload(const duties::Proposal& proposal) const override;
 
-    // Call after the attestation duty has seen a head event: a peer's proposal may be waiting for that block.
-    void on_head(Slot slot) { consensus_.revalidate({ConsensusKind::kAttestation, slot}); }
-    // Call before the attestation duty stops.
-    Task<void> stop() { return attestations_.stop(); }
+    [[nodiscard]] duties::DutyPolicy policy() const override { return kClusterPolicy; }
+    // A peer's proposal may be waiting for that block.
+    void on_head(Slot slot) override { consensus_.revalidate({ConsensusKind::kAttestation, slot}); }
+    Task<void> stop() override { return attestations_.stop(); }
 
 private:
     duties::DutyParts parts_;

@@ -10,26 +10,13 @@
 #include "shared/base/text.hpp"
 #include "shared/ethereum/hash.hpp"
 
-namespace holdfast::instance {
-
-using distributed::ClusterLock;
+namespace holdfast::distributed {
 
 namespace {
 
-const char* source_name(duties::SettingOrigin origin) {
-    switch (origin) {
-        case duties::SettingOrigin::kKeymanager: return "the Keymanager API";
-        case duties::SettingOrigin::kProposerSettings: return "--proposer-settings";
-        case duties::SettingOrigin::kKeyFolder: return "the key folder";
-        case duties::SettingOrigin::kFeeRecipientFile: return "--fee-recipient-file";
-        case duties::SettingOrigin::kProposerDefaults: return "default_config in --proposer-settings";
-        default: return "--fee-recipient or --gas-limit";
-    }
-}
-
-Root hash_fee_recipients(const distributed::ClusterLock& lock, const duties::ProposerSettings& proposers) {
+Root hash_fee_recipients(const ClusterLock& lock, const duties::ProposerSettings& proposers) {
     std::vector<std::uint8_t> all;
-    for (const distributed::DistributedValidator& validator : lock.validators) {
+    for (const DistributedValidator& validator : lock.validators) {
         const Address address = proposers.fee_recipient(validator.key).value_or(Address{});
         all.insert(all.end(), address.bytes.begin(), address.bytes.end());
     }
@@ -39,7 +26,7 @@ Root hash_fee_recipients(const distributed::ClusterLock& lock, const duties::Pro
 }  // namespace
 
 Result<DistributedRuntime::Files> DistributedRuntime::read(const std::string& folder) {
-    HOLDFAST_TRY(distributed::NodeFolder opened, distributed::open_node_folder(folder));
+    HOLDFAST_TRY(NodeFolder opened, open_node_folder(folder));
     const auto& definition = opened.lock.definition;
     // Otherwise two disjoint groups of nodes could sign conflicting attestations.
     if (2 * definition.threshold <= definition.operators.size()) {
@@ -48,26 +35,26 @@ Result<DistributedRuntime::Files> DistributedRuntime::read(const std::string& fo
                                                 " nodes lets two halves of the DV cluster sign conflicting attestations, "
                                                 "which is slashable; the threshold must be more than half");
     }
-    HOLDFAST_TRY(const auto unverified, distributed::check_operator_signatures(definition));
+    HOLDFAST_TRY(const auto unverified, check_operator_signatures(definition));
     if (!unverified.empty()) {
         log_info(
             "{} of the operators' accounts in the cluster lock cannot be verified offline; `holdfast distributed check` lists "
             "them",
             count_text(unverified.size(), "signature"));
     }
-    HOLDFAST_TRY(const bool stopped, distributed::has_stopped(opened));
+    HOLDFAST_TRY(const bool stopped, has_stopped(opened));
     if (stopped) {
         return failure(ErrorCode::kRefused, folder +
                                                 ": its shares have stopped permanently and were replaced by new ones; start "
                                                 "with the folder of the new DV cluster");
     }
-    HOLDFAST_TRY(std::vector<PublicKey> reshared, distributed::replacement_shares(opened));
-    if (std::error_code error; !std::filesystem::exists(opened.path / distributed::kNodesFile, error)) {
-        return failure(ErrorCode::kNotFound, folder + " has no " + distributed::kNodesFile +
+    HOLDFAST_TRY(std::vector<PublicKey> reshared, replacement_shares(opened));
+    if (std::error_code error; !std::filesystem::exists(opened.path / kNodesFile, error)) {
+        return failure(ErrorCode::kNotFound, folder + " has no " + kNodesFile +
                                                  ", which lists the peers' addresses; `holdfast distributed identity` "
                                                  "creates each node's entry");
     }
-    HOLDFAST_TRY(distributed::TransportSettings transport, distributed::read_transport_settings(opened));
+    HOLDFAST_TRY(TransportSettings transport, read_transport_settings(opened));
     transport.version = version();
     return Files{std::move(opened), std::move(transport), std::move(reshared)};
 }
@@ -84,7 +71,7 @@ DistributedRuntime::DistributedRuntime(DistributedDependencies deps, Files files
       folder_{std::move(files.folder)},
       reshared_{std::move(files.reshared)},
       history_{deps_.clock, deps_.http, deps_.cluster},
-      consensus_quorum_{distributed::quorum_of(files.transport.nodes)},
+      consensus_quorum_{quorum_of(files.transport.nodes)},
       keys_{folder_.lock, folder_.node},
       transport_{deps_.executor, deps_.clock, deps_.random, deps_.metrics, std::move(files.transport)} {}
 
@@ -96,17 +83,17 @@ Result<void> DistributedRuntime::begin(const ethereum::Genesis& genesis, const e
                                                 "version " + to_hex(lock.definition.fork_version) +
                                                 ", but the beacon nodes report " + to_hex(genesis.fork_version));
     }
-    HOLDFAST_TRY(node_,
-                 distributed::DistributedNode::create({deps_.clock, transport_, deps_.workers, deps_.random, lock, folder_.node,
-                                                       spec.slot_duration(), spec.slots_per_epoch(), consensus_quorum_}));
-    threshold_signer_ = std::make_unique<distributed::ThresholdSigner>(shares, node_->keys(), node_->shares(), deps_.clock,
-                                                                       spec.slot_duration());
-    quorum_ = std::make_unique<distributed::ShareQuorum>(protectors, node_->keys(), node_->known_records());
+    HOLDFAST_TRY(node_, DistributedNode::create({deps_.clock, transport_, deps_.workers, deps_.random, lock, folder_.node,
+                                                 spec.slot_duration(), spec.slots_per_epoch(), consensus_quorum_}));
+    peers_ = std::make_unique<EnginePeers>(deps_.clock, *node_);
+    threshold_signer_ =
+        std::make_unique<ThresholdSigner>(shares, node_->keys(), node_->shares(), deps_.clock, spec.slot_duration());
+    quorum_ = std::make_unique<ShareQuorum>(protectors, node_->keys(), node_->known_records());
     const Domain test_domain = ethereum::domain_at(spec, genesis.validators_root, ethereum::kDomainSelectionProof, Epoch{0});
     tester_ = std::make_unique<SignatureTester>(SignatureTester::Dependencies{deps_.executor, deps_.clock, transport_, shares,
                                                                               lock, folder_.node, test_domain, *quorum_});
     node_->observe_partial_signatures(
-        [this](std::size_t author, const distributed::PartialSignatures& message) { tester_->on_message(author, message); });
+        [this](std::size_t author, const PartialSignatures& message) { tester_->on_message(author, message); });
     transport_.on_test([this] { return collect_test_signatures(); });
     transport_.set_generation(0);  // until this instance is on duty
     HOLDFAST_TRY(transport_.start());
@@ -117,9 +104,9 @@ Result<void> DistributedRuntime::begin(const ethereum::Genesis& genesis, const e
 }
 
 Task<Result<std::string>> DistributedRuntime::collect_test_signatures() {
-    const Result<distributed::TestSignatures> collected = co_await tester_->collect();
+    const Result<TestSignatures> collected = co_await tester_->collect();
     if (!collected) co_return collected.error();
-    co_return distributed::render_test_signatures(collected.value());
+    co_return render_test_signatures(collected.value());
 }
 
 Task<Result<void>> DistributedRuntime::check_reshared_history(SteadyTime deadline) {
@@ -133,7 +120,7 @@ Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const va
                                             const duties::ProposerSettings& proposers) {
     ShareWatch watch{{deps_.clock, deps_.workers, deps_.cluster, folder_, *quorum_, nodes, engine.validators()}};
     const ethereum::SlotClock slots{nodes.spec(), nodes.genesis().time};
-    distributed::Readiness reported;
+    Readiness reported;
     bool has_preview = false;
     transport_.set_awaits_preview(true);
     for (;;) {
@@ -148,7 +135,7 @@ Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const va
         if (const auto data = engine.duties()->attestation().checkpoints().latest())
             transport_.set_checkpoints(data->target.epoch, ethereum::ssz::hash_tree_root(*data));
         const bool is_new = std::exchange(reported, state.obstacles) != state.obstacles;
-        if (is_new && reported.has(distributed::Obstacle::kStopped)) {
+        if (is_new && reported.has(Obstacle::kStopped)) {
             log_error(
                 "The shares in {} have stopped permanently or are all halted, and no longer sign. If they were replaced by new "
                 "shares, start this node with the folder of the new DV cluster",
@@ -171,7 +158,7 @@ Task<void> DistributedRuntime::stop() {
 std::unique_ptr<signing::SigningDoor> DistributedRuntime::make_client_signer(Duration slot) {
     std::vector<PublicKey> shares;
     shares.reserve(folder_.lock.validators.size());
-    for (const distributed::DistributedValidator& validator : folder_.lock.validators)
+    for (const DistributedValidator& validator : folder_.lock.validators)
         shares.push_back(validator.public_shares[folder_.node]);
     auto signer =
         std::make_unique<validator_api::DelegatingSigner>(deps_.clock, deps_.workers, deps_.random, std::move(shares), slot);
@@ -201,28 +188,4 @@ Result<void> DistributedRuntime::serve_clients(const std::string& where, beacon:
     return success();
 }
 
-std::string ineffective_settings_warning(const duties::ValidatorRegistry& registry) {
-    std::string sources;
-    for (const duties::SettingOrigin origin : registry.ineffective_sources()) {
-        sources.append(sources.empty() ? "" : ", ").append(source_name(origin));
-    }
-    if (sources.empty()) return {};
-    return "The fee recipient or gas limit from " + sources +
-           " has no effect on a DV node, which uses the cluster's; a threshold of operators changes them with "
-           "`holdfast distributed fee-recipient sign` and `combine`";
-}
-
-Task<Result<void>> check_history(ShareHistoryInput deps, std::vector<PublicKey> ours, SteadyTime deadline) {
-    if (!deps.settings.in_shares()) co_return success();
-    const distributed::ShareKeys* keys = nullptr;
-    if (deps.node != nullptr) {
-        keys = &deps.node->keys();
-        const Result<void> past = co_await deps.node->check_reshared_history(deadline);
-        HOLDFAST_CO_TRY(past);
-    }
-    ShareHistory history{deps.clock, deps.http, *deps.settings.cluster};
-    const Result<void> known = co_await history.check_active_validators(deps.nodes, std::move(ours), keys, deadline);
-    co_return known;
-}
-
-}  // namespace holdfast::instance
+}  // namespace holdfast::distributed

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "distributed/instance/engine_peers.hpp"
 #include "distributed/instance/share_history.hpp"
 #include "distributed/instance/share_watch.hpp"
 #include "distributed/instance/signature_tester.hpp"
@@ -17,14 +18,13 @@
 #include "distributed/partial_signatures/share_quorum.hpp"
 #include "distributed/partial_signatures/threshold_signer.hpp"
 #include "distributed/validator_api/client_api.hpp"
-#include "instance/config/settings.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/random.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/ethereum/chain_spec.hpp"
 #include "shared/validator/engine.hpp"
 
-namespace holdfast::instance {
+namespace holdfast::distributed {
 
 struct DistributedDependencies {
     Executor executor;
@@ -40,8 +40,8 @@ class DistributedRuntime {
 public:
     // The verified contents of a node's folder.
     struct Files {
-        distributed::NodeFolder folder;
-        distributed::TransportSettings transport;
+        NodeFolder folder;
+        TransportSettings transport;
         std::vector<PublicKey> reshared;  // shares that replace earlier ones after a resharing
     };
     // Fails with kNotFound, kMalformed or kRefused, also if the shares are permanently stopped. Blocks on the disk, and takes a
@@ -53,9 +53,9 @@ public:
                                                                                 DistributedDependencies deps);
     DistributedRuntime(DistributedDependencies deps, Files files);
 
-    [[nodiscard]] const distributed::NodeFolder& folder() const { return folder_; }
-    [[nodiscard]] distributed::HttpTransport& transport() { return transport_; }
-    [[nodiscard]] const distributed::ShareKeys& keys() const { return keys_; }
+    [[nodiscard]] const NodeFolder& folder() const { return folder_; }
+    [[nodiscard]] HttpTransport& transport() { return transport_; }
+    [[nodiscard]] const ShareKeys& keys() const { return keys_; }
     // Checks that the protectors hold slashing-protection data for the reshared keys, if any (share_history.hpp).
     Task<Result<void>> check_reshared_history(SteadyTime deadline);
 
@@ -64,7 +64,8 @@ public:
     Result<void> begin(const ethereum::Genesis& genesis, const ethereum::ChainSpec& spec, signing::GuardedSigner& shares,
                        protection::QuorumClient& protectors);
     // For the engine; valid after begin().
-    [[nodiscard]] distributed::DistributedNode* node() { return node_.get(); }
+    [[nodiscard]] const DistributedNode* node() const { return node_.get(); }
+    [[nodiscard]] validator::AgreementPeers& peers() { return *peers_; }
     [[nodiscard]] signing::SigningDoor& threshold_signer() { return *threshold_signer_; }
     [[nodiscard]] protection::QuorumClient& quorum() { return *quorum_; }
 
@@ -90,15 +91,16 @@ public:
 
 private:
     DistributedDependencies deps_;
-    distributed::NodeFolder folder_;
+    NodeFolder folder_;
     std::vector<PublicKey> reshared_;
     ShareHistory history_;
     std::size_t consensus_quorum_;  // the consensus quorum
-    distributed::ShareKeys keys_;
-    distributed::HttpTransport transport_;
-    std::unique_ptr<distributed::DistributedNode> node_;
-    std::unique_ptr<distributed::ThresholdSigner> threshold_signer_;
-    std::unique_ptr<distributed::ShareQuorum> quorum_;
+    ShareKeys keys_;
+    HttpTransport transport_;
+    std::unique_ptr<DistributedNode> node_;
+    std::unique_ptr<EnginePeers> peers_;
+    std::unique_ptr<ThresholdSigner> threshold_signer_;
+    std::unique_ptr<ShareQuorum> quorum_;
     validator_api::DelegatingSigner* client_signer_{nullptr};  // owned by the signer stack
     std::unique_ptr<validator_api::ClientApi> client_api_;
     std::unique_ptr<SignatureTester> tester_;
@@ -106,19 +108,4 @@ private:
     Task<Result<std::string>> collect_test_signatures();
 };
 
-// Names the sources whose fee recipient or gas limit a DV node ignores; empty if there are none.
-[[nodiscard]] std::string ineffective_settings_warning(const duties::ValidatorRegistry& registry);
-
-struct ShareHistoryInput {
-    const Settings& settings;
-    Clock& clock;
-    net::HttpClient& http;  // to the protectors
-    beacon::BeaconNodes& nodes;
-    DistributedRuntime* node;  // null behind middleware, which presents the shares as validators
-};
-// Checks that the protectors of an instance with key shares hold its validators' slashing-protection data. Doppelganger
-// detection cannot notice its loss, because the other nodes keep the validators live. `ours`: the keys as the beacon nodes name
-// them. Always succeeds for an instance without shares.
-Task<Result<void>> check_history(ShareHistoryInput deps, std::vector<PublicKey> ours, SteadyTime deadline);
-
-}  // namespace holdfast::instance
+}  // namespace holdfast::distributed

@@ -7,12 +7,13 @@
 #include <utility>
 
 #include "distributed/reshare/history_transfer.hpp"
+#include "instance/signing/history_check.hpp"
 #include "shared/base/json_reader.hpp"
 #include "shared/base/log.hpp"
 #include "shared/protection/messages.hpp"
 #include "shared/validator/validator_set.hpp"
 
-namespace holdfast::instance {
+namespace holdfast::distributed {
 
 namespace {
 
@@ -33,7 +34,7 @@ protection::AdminCall<protection::RecordList> records_and_status_call(std::vecto
                                                                           protection::RecordList& records) -> Result<void> {
         HOLDFAST_TRY(read(member, request, body, records));
         if (request > 0) {
-            if (has_attestation_data(body)) *in_use = true;
+            if (instance::has_attestation_data(body)) *in_use = true;
             return success();
         }
         HOLDFAST_TRY(const protection::StatusAnswer status, protection::parse_status_answer(body));
@@ -79,19 +80,6 @@ Task<Result<void>> check_idle_since(beacon::BeaconNodes& nodes, Clock& clock, st
 
 }  // namespace
 
-bool has_attestation_data(std::string_view record) {
-    JsonReader reader{record};
-    bool found = false;
-    reader.object([&](std::string_view name) {
-        if (name != "attestation") return reader.skip();
-        reader.object([&](std::string_view field) {
-            found = found || field == "data";
-            reader.skip();
-        });
-    });
-    return found;
-}
-
 struct ShareHistory::Round {
     std::vector<PublicKey> shares;
     std::unordered_map<PublicKey, std::size_t> known{};  // by how many protectors
@@ -113,7 +101,7 @@ struct ShareHistory::Round {
     // The epoch at which the records end, if all of them were imported and are outdated.
     [[nodiscard]] std::optional<Epoch> outdated_import(Epoch now) const {
         if (in_use || !newest.attestation) return std::nullopt;
-        return distributed::is_outdated(newest, now) ? std::optional{newest.attestation->target} : std::nullopt;
+        return is_outdated(newest, now) ? std::optional{newest.attestation->target} : std::nullopt;
     }
 
     [[nodiscard]] std::size_t holders_of(const PublicKey& share) const {
@@ -160,9 +148,9 @@ Task<Result<void>> ShareHistory::require_records(std::vector<PublicKey> shares, 
 }
 
 Task<Result<void>> ShareHistory::check_active_validators(beacon::BeaconNodes& nodes, std::vector<PublicKey> validators,
-                                                         const distributed::ShareKeys* keys, SteadyTime deadline) {
+                                                         const ShareKeys* keys, SteadyTime deadline) {
     const Epoch now = current_epoch(nodes, clock_);
-    if (now.value <= distributed::kHistoryEpochsMax || validators.empty()) co_return success();
+    if (now.value <= kHistoryEpochsMax || validators.empty()) co_return success();
     validator::ValidatorSet ours{validators};
     const auto found = co_await nodes.validators(std::move(validators), deadline - clock_.steady());
     if (!found) co_return found.error();
@@ -194,4 +182,4 @@ Task<Result<void>> ShareHistory::check_active_validators(beacon::BeaconNodes& no
     co_return idle;
 }
 
-}  // namespace holdfast::instance
+}  // namespace holdfast::distributed

@@ -19,10 +19,7 @@
 #include "shared/protection/cluster.hpp"
 #include "shared/protection/quorum_overlap.hpp"
 
-namespace holdfast::instance {
-
-// Whether a protector's JSON record of one key has attestation data. Only its own approvals do; imports have none.
-[[nodiscard]] bool has_attestation_data(std::string_view record);
+namespace holdfast::distributed {
 
 class ShareHistory {
 public:
@@ -39,7 +36,7 @@ public:
     //   - the protectors hold only imported data, which is outdated, and the validators have attested since.
     // `validators`: as the beacon nodes name them. `keys`: their shares; null if `validators` are shares themselves.
     Task<Result<void>> check_active_validators(beacon::BeaconNodes& nodes, std::vector<PublicKey> validators,
-                                               const distributed::ShareKeys* keys, SteadyTime deadline);
+                                               const ShareKeys* keys, SteadyTime deadline);
 
 private:
     struct Round;
@@ -54,4 +51,4 @@ private:
     Task<Result<void>> query_until(std::vector<PublicKey> shares, SteadyTime deadline, Evaluator evaluate);
 };
 
-}  // namespace holdfast::instance
+}  // namespace holdfast::distributed

@@ -8,7 +8,7 @@
 #include "shared/base/log.hpp"
 #include "shared/protection/admin/import_check.hpp"
 
-namespace holdfast::instance {
+namespace holdfast::distributed {
 
 namespace {
 
@@ -20,17 +20,14 @@ bool needs_signatures(const beacon::Validator& validator) {
 }  // namespace
 
 Task<ShareWatch::State> ShareWatch::look() {
-    using distributed::Obstacle;
-    auto work = [&folder = deps_.folder] {
-        return std::pair{distributed::has_stopped(folder), distributed::read_added_validators(folder.path)};
-    };
+    auto work = [&folder = deps_.folder] { return std::pair{has_stopped(folder), read_added_validators(folder.path)}; };
     auto on_disk = co_await deps_.workers.run(std::move(work));
     const Result<bool>& has_receipt = on_disk.first;
     State state;
     std::vector<PublicKey> missing = std::move(on_disk.second);
     bool all_halted = true;
     bool some_halted = false;
-    const std::vector<distributed::DistributedValidator>& all = deps_.folder.lock.validators;
+    const std::vector<DistributedValidator>& all = deps_.folder.lock.validators;
     for (std::size_t i = 0; i < all.size(); ++i) {
         const PublicKey& key = all[i].key;
         const bool halted = deps_.quorum.is_halted(key);
@@ -58,7 +55,7 @@ Task<ShareWatch::State> ShareWatch::look() {
 Task<void> ShareWatch::halt_shares() {
     std::vector<PublicKey> keys;
     keys.reserve(deps_.folder.lock.validators.size());
-    for (const distributed::DistributedValidator& validator : deps_.folder.lock.validators) keys.push_back(validator.key);
+    for (const DistributedValidator& validator : deps_.folder.lock.validators) keys.push_back(validator.key);
     const SteadyTime deadline = deps_.clock.steady() + deps_.nodes.spec().slot_duration() / 2;
     const Result<void> halted = co_await deps_.quorum.halt(protection::HaltReason::kReplaced, std::move(keys), deadline);
     if (!halted) log_error("Cannot halt the stopped shares; retrying in the next slot: {}", halted.error().message);
@@ -78,4 +75,4 @@ Task<void> ShareWatch::check_missing(std::vector<PublicKey> missing, Epoch epoch
     missing_are_active_ = std::ranges::any_of(found.value(), needs_signatures);
 }
 
-}  // namespace holdfast::instance
+}  // namespace holdfast::distributed

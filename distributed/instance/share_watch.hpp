@@ -13,7 +13,7 @@
 #include "shared/protection/quorum_client.hpp"
 #include "shared/validator/validator_set.hpp"
 
-namespace holdfast::instance {
+namespace holdfast::distributed {
 
 class ShareWatch {
 public:
@@ -22,13 +22,13 @@ public:
         Clock& clock;
         WorkerPool& workers;
         const protection::Cluster& cluster;
-        const distributed::NodeFolder& folder;
+        const NodeFolder& folder;
         protection::QuorumClient& quorum;  // takes validator keys
         beacon::BeaconNodes& nodes;
         const validator::ValidatorSet& validators;  // those whose share is loaded
     };
     struct State {
-        distributed::Readiness obstacles;
+        Readiness obstacles;
         std::size_t validators_in_use{0};  // of the lock's validators, up to the last active one
     };
 
@@ -46,4 +46,4 @@ private:
     Task<void> check_missing(std::vector<PublicKey> missing, Epoch epoch);
 };
 
-}  // namespace holdfast::instance
+}  // namespace holdfast::distributed

@@ -7,9 +7,7 @@
 #include "shared/base/log.hpp"
 #include "shared/ethereum/signing_root.hpp"
 
-namespace holdfast::instance {
-
-using distributed::PartialSignatures;
+namespace holdfast::distributed {
 
 namespace {
 
@@ -21,11 +19,11 @@ constexpr Duration kTestPause = std::chrono::seconds{2};
 SignatureTester::SignatureTester(Dependencies deps)
     : deps_{std::move(deps)},
       keys_{deps_.lock, deps_.me},
-      message_{distributed::test_message(deps_.domain)},
+      message_{test_message(deps_.domain)},
       signing_root_{ethereum::compute_signing_root(message_.object_root, message_.domain)},
       signing_{deps_.executor} {}
 
-Task<Result<distributed::TestSignatures>> SignatureTester::collect() {
+Task<Result<TestSignatures>> SignatureTester::collect() {
     if (collected_) co_return failure(ErrorCode::kUnavailable, "another test is running");
     const std::size_t validators = deps_.lock.validators.size();
     collected_.emplace().domain = deps_.domain;
@@ -33,9 +31,9 @@ Task<Result<distributed::TestSignatures>> SignatureTester::collect() {
     // Also if the request is cancelled.
     const std::shared_ptr<void> reset{nullptr, [this](void* /*none*/) { collected_.reset(); }};
     const PartialSignatures request{true, {{{signing_root_, message_.slot, {}}, {}}}};
-    deps_.transport.send(distributed::Lane::kPriority, distributed::encode(request), {});
+    deps_.transport.send(Lane::kPriority, encode(request), {});
     request_own(deps_.me);
-    const SteadyTime deadline = deps_.clock.steady() + distributed::test_timeout(validators);
+    const SteadyTime deadline = deps_.clock.steady() + test_timeout(validators);
     const auto is_complete = [validators](const auto& node) { return node.size() == validators; };
     while (!std::ranges::all_of(collected_->nodes, is_complete) && deps_.clock.steady() < deadline) {
         co_await changed_.wait_until(deps_.clock, deadline);
@@ -92,10 +90,10 @@ Task<void> SignatureTester::sign_for_requesters() {
 void SignatureTester::deliver(std::size_t to, const Shares& shares) {
     if (to == deps_.me) return keep(to, shares);
     for (std::span rest{shares}; !rest.empty();) {
-        const std::span part = rest.first(std::min(rest.size(), distributed::kSharesPerMessage));
+        const std::span part = rest.first(std::min(rest.size(), kSharesPerMessage));
         rest = rest.subspan(part.size());
         const PartialSignatures response{false, {{{signing_root_, message_.slot, {}}, {part.begin(), part.end()}}}};
-        deps_.transport.send(distributed::Lane::kPriority, distributed::encode(response), to);
+        deps_.transport.send(Lane::kPriority, encode(response), to);
     }
 }
 
@@ -107,4 +105,4 @@ void SignatureTester::keep(std::size_t author, const Shares& shares) {
     changed_.notify_all();
 }
 
-}  // namespace holdfast::instance
+}  // namespace holdfast::distributed

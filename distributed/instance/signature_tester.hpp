@@ -16,7 +16,7 @@
 #include "shared/protection/quorum_client.hpp"
 #include "shared/signing/door.hpp"
 
-namespace holdfast::instance {
+namespace holdfast::distributed {
 
 class SignatureTester {
 public:
@@ -24,9 +24,9 @@ public:
     struct Dependencies {
         Executor executor;
         Clock& clock;
-        distributed::Transport& transport;
+        Transport& transport;
         signing::SigningDoor& signer;  // signs with this node's shares
-        const distributed::ClusterLock& lock;
+        const ClusterLock& lock;
         std::size_t me{0};
         Domain domain;                     // for test_message()
         protection::QuorumClient& quorum;  // takes validator keys
@@ -34,20 +34,20 @@ public:
     explicit SignatureTester(Dependencies deps);
 
     // Collects the partial signatures of all nodes, for at most test_timeout(). kUnavailable during another such call.
-    Task<Result<distributed::TestSignatures>> collect();
+    Task<Result<TestSignatures>> collect();
     // Ignores messages that are not part of a test.
-    void on_message(std::size_t author, const distributed::PartialSignatures& message);
+    void on_message(std::size_t author, const PartialSignatures& message);
     // Must be awaited before the object is destroyed.
     Task<void> stop();
 
 private:
-    using Shares = std::vector<distributed::PartialSignatures::Share>;
+    using Shares = std::vector<PartialSignatures::Share>;
 
     Dependencies deps_;
-    distributed::ShareKeys keys_;
+    ShareKeys keys_;
     signing::Message message_;
     Root signing_root_;
-    std::optional<distributed::TestSignatures> collected_;  // during collect()
+    std::optional<TestSignatures> collected_;  // during collect()
     Notifier changed_;
     std::set<std::size_t> requesters_;  // nodes that wait for this node's partial signatures, possibly itself
     TaskGroup signing_;
@@ -58,4 +58,4 @@ private:
     void keep(std::size_t author, const Shares& shares);
 };
 
-}  // namespace holdfast::instance
+}  // namespace holdfast::distributed

@@ -16,6 +16,7 @@
 #include "distributed/partial_signatures/share_keys.hpp"
 #include "distributed/qbft/consensus.hpp"
 #include "distributed/validator_api/delegating_signer.hpp"
+#include "instance/nodes/node_endpoint.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/beacon/messages/blocks_types.hpp"
 #include "shared/beacon/messages/proposers.hpp"
@@ -25,12 +26,7 @@
 
 namespace holdfast::validator_api {
 
-// A beacon node to which requests are proxied.
-struct UpstreamNode {
-    net::HttpClient* http;  // never null
-    std::string url;
-    net::Headers headers;  // values may be secrets
-};
+using UpstreamNode = instance::NodeEndpoint;
 
 // Returns the DV cluster's validator indices, by validator key.
 using FindValidators = std::function<std::unordered_map<PublicKey, ValidatorIndex>()>;

@@ -267,7 +267,7 @@ void add_process(OptionSet& options, Settings& settings) {
 
 }  // namespace
 
-OptionSet make_options(Settings& settings) {
+OptionSet declare_options(Settings& settings) {
     const bool primary = settings.part == Part::kPrimary;
     OptionSet options{"holdfast-" + std::string{to_string(settings.part)}, primary ? kPrimarySummary : kSecondarySummary,
                       std::string{primary ? kPrimaryExample : kSecondaryExample} + kExitCodes};
@@ -283,29 +283,35 @@ OptionSet make_options(Settings& settings) {
                         "builder", "attestation-threshold", "listen", "control-listen", "keymanager-listen", "notify",
                         "log-level", "check"});
     options.record_sources_in(settings.option_sources);
-    options.check_with([&settings](Problems& problems) {
-        settings.primary_url = net::without_trailing_slashes(settings.primary_url);
-        std::ranges::move(read_cluster(settings), std::back_inserter(problems));
-        settings.configured_nodes = settings.node_list();
-        if (const Result<NodeList> nodes = read_stored_nodes(settings.data_dir, settings.configured_nodes); nodes) {
-            settings.beacon_nodes = nodes.value().urls;
-            settings.attestation_threshold = nodes.value().threshold;
-        } else {
-            problems.push_back("beacon-nodes: " + nodes.error().message);
-        }
-        std::ranges::move(read_node_access(settings), std::back_inserter(problems));
-        std::ranges::move(read_signer_access(settings), std::back_inserter(problems));
-        std::ranges::move(read_signer_keys(settings), std::back_inserter(problems));
-        choose_keystores(settings);
-        const bool elsewhere = !settings.keymanager_listen.empty() || !settings.clients_listen.empty();
-        if (settings.keystores.empty() && settings.remote_signers.empty() && !elsewhere) {
-            problems.emplace_back("keystores: is required unless remote-signer is set");
-        }
-        std::ranges::move(read_receivers(settings), std::back_inserter(problems));
-        std::ranges::move(read_proposers(settings), std::back_inserter(problems));
-        std::ranges::move(find_problems(settings), std::back_inserter(problems));
-        choose_token_file(settings);
-    });
+    return options;
+}
+
+void complete_settings(Settings& settings, Problems& problems) {
+    settings.primary_url = net::without_trailing_slashes(settings.primary_url);
+    std::ranges::move(read_cluster(settings), std::back_inserter(problems));
+    settings.configured_nodes = settings.node_list();
+    if (const Result<NodeList> nodes = read_stored_nodes(settings.data_dir, settings.configured_nodes); nodes) {
+        settings.beacon_nodes = nodes.value().urls;
+        settings.attestation_threshold = nodes.value().threshold;
+    } else {
+        problems.push_back("beacon-nodes: " + nodes.error().message);
+    }
+    std::ranges::move(read_node_access(settings), std::back_inserter(problems));
+    std::ranges::move(read_signer_access(settings), std::back_inserter(problems));
+    std::ranges::move(read_signer_keys(settings), std::back_inserter(problems));
+    const bool elsewhere = !settings.keymanager_listen.empty() || !settings.clients_listen.empty();
+    if (settings.keystores.empty() && settings.remote_signers.empty() && !elsewhere) {
+        problems.emplace_back("keystores: is required unless remote-signer is set");
+    }
+    std::ranges::move(read_receivers(settings), std::back_inserter(problems));
+    std::ranges::move(read_proposers(settings), std::back_inserter(problems));
+    std::ranges::move(find_problems(settings), std::back_inserter(problems));
+    choose_token_file(settings);
+}
+
+OptionSet make_options(Settings& settings) {
+    OptionSet options = declare_options(settings);
+    options.check_with([&settings](Problems& problems) { complete_settings(settings, problems); });
     return options;
 }
 

@@ -7,7 +7,11 @@
 
 namespace holdfast::instance {
 
-// All options of settings.part, with `settings` as targets.
+// All options of settings.part, with `settings` as targets. Parsing them reads no file but the configuration file.
+[[nodiscard]] OptionSet declare_options(Settings& settings);
+// Reads the files that the options name, chooses the defaults that depend on other options, and adds what is wrong.
+void complete_settings(Settings& settings, Problems& problems);
+// The options, with complete_settings() as their check.
 [[nodiscard]] OptionSet make_options(Settings& settings);
 
 // Those of blocks, of what keys are kept safe by, and of what is kept over a restart.

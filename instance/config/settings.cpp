@@ -8,7 +8,6 @@
 #include <string_view>
 #include <system_error>
 
-#include "distributed/lock/node_folder.hpp"
 #include "healthcheck/drift.hpp"
 #include "instance/config/data_dir_check.hpp"
 #include "shared/base/program.hpp"
@@ -27,28 +26,6 @@ using Problems = std::vector<std::string>;
 
 constexpr std::size_t kSocketPathMax = 107;  // sockaddr_un
 
-void check_urls(const std::string& name, const std::vector<std::string>& urls, Problems& problems) {
-    std::set<std::string> seen;
-    for (const std::string& url : urls) {
-        const Result<void> valid = net::check_url(url);
-        if (!valid) problems.push_back(name + ": " + valid.error().message);
-        if (!seen.insert(net::without_trailing_slashes(url)).second)
-            problems.push_back(name + ": " + net::redact(url) + " is listed twice");
-    }
-}
-
-void check_path(const std::string& name, const std::string& path, bool directory, Problems& problems) {
-    std::error_code error;
-    const auto status = std::filesystem::status(path, error);
-    if (!std::filesystem::exists(status)) {
-        problems.push_back(name + ": " + path + " does not exist");
-    } else if (std::filesystem::is_directory(status) != directory) {
-        problems.push_back(name + ": " + path + (directory ? " is not a directory" : " is a directory, not a file"));
-    } else if (::access(path.c_str(), directory ? R_OK | X_OK : R_OK) != 0) {
-        problems.push_back(name + ": " + path + " can't be read by this user; change its owner with chown -R");
-    }
-}
-
 void check_keys(const Settings& settings, Problems& problems) {
     if (!settings.keystores.empty()) check_path("keystores", settings.keystores, true, problems);
     if (!settings.passwords.empty() && !settings.password_file.empty()) {
@@ -56,54 +33,6 @@ void check_keys(const Settings& settings, Problems& problems) {
     }
     if (!settings.passwords.empty()) check_path("passwords", settings.passwords, true, problems);
     if (!settings.password_file.empty()) check_path("password-file", settings.password_file, false, problems);
-}
-
-void check_cluster_node(const Settings& settings, Problems& problems) {
-    if (settings.cluster_node.empty()) return;
-    check_path("dv-node-dir", settings.cluster_node, true, problems);
-    if (settings.distributed) {
-        problems.emplace_back(
-            "dv-node-dir: conflicts with distributed, which is for a node behind Charon; set only one of them");
-    }
-}
-
-void check_clients(const Settings& settings, Problems& problems) {
-    if (settings.clients_listen.empty()) return;
-    const auto where = net::parse_endpoint(settings.clients_listen);
-    if (!where) {
-        problems.push_back("clients-listen: " + where.error().message);
-    } else if (!where.value().is_loopback()) {
-        problems.emplace_back(
-            "clients-listen: must be a loopback address, such as 127.0.0.1:3600, because any client that connects can "
-            "sign for this node");
-    }
-    if (settings.cluster_node.empty())
-        problems.emplace_back("clients-listen: is only for a DV node; set dv-node-dir to the node's directory");
-    if (!settings.keystores.empty() || !settings.remote_signers.empty())
-        problems.emplace_back("clients-listen: the validator clients hold the keys; remove keystores and remote-signer");
-}
-
-void check_vault(const Settings& settings, Problems& problems) {
-    if (settings.stakewise_relayers.empty()) {
-        if (!(settings.stakewise_lock + settings.stakewise_relayer_ca).empty())
-            problems.emplace_back("stakewise-relayer: is required with stakewise-lock or stakewise-relayer-ca");
-        return;
-    }
-    check_urls("stakewise-relayer", settings.stakewise_relayers, problems);
-    if (!settings.stakewise_relayer_ca.empty())
-        check_path("stakewise-relayer-ca", settings.stakewise_relayer_ca, false, problems);
-    if (!settings.in_shares()) {
-        problems.emplace_back(
-            "stakewise-relayer: is only for a node with shares of a vault's keys; set dv-node-dir, or distributed if "
-            "the node is behind Charon");
-    } else if (!settings.clients_listen.empty()) {
-        problems.emplace_back(
-            "stakewise-relayer: third-party validator clients hold this node's keys; run holdfast-sidecar instead");
-    } else if (const std::string lock = vault_lock(settings); lock.empty()) {
-        problems.emplace_back("stakewise-lock: is required; set it to the DV cluster's cluster-lock.json");
-    } else {
-        check_path("stakewise-lock", lock, false, problems);
-    }
 }
 
 void check_cluster(const Settings& settings, Problems& problems) {
@@ -300,12 +229,26 @@ std::vector<std::string> read_receivers(Settings& settings) {
     return problems;
 }
 
-std::string vault_lock(const Settings& settings) {
-    using distributed::kLockFile;
-    if (!settings.stakewise_lock.empty()) return settings.stakewise_lock;
-    if (!settings.cluster_node.empty()) return (std::filesystem::path{settings.cluster_node} / kLockFile).string();
-    if (settings.keystores.empty()) return {};
-    return (std::filesystem::path{settings.keystores} / ".." / kLockFile).lexically_normal().string();
+void check_urls(const std::string& name, const std::vector<std::string>& urls, Problems& problems) {
+    std::set<std::string> seen;
+    for (const std::string& url : urls) {
+        const Result<void> valid = net::check_url(url);
+        if (!valid) problems.push_back(name + ": " + valid.error().message);
+        if (!seen.insert(net::without_trailing_slashes(url)).second)
+            problems.push_back(name + ": " + net::redact(url) + " is listed twice");
+    }
+}
+
+void check_path(const std::string& name, const std::string& path, bool directory, Problems& problems) {
+    std::error_code error;
+    const auto status = std::filesystem::status(path, error);
+    if (!std::filesystem::exists(status)) {
+        problems.push_back(name + ": " + path + " does not exist");
+    } else if (std::filesystem::is_directory(status) != directory) {
+        problems.push_back(name + ": " + path + (directory ? " is not a directory" : " is a directory, not a file"));
+    } else if (::access(path.c_str(), directory ? R_OK | X_OK : R_OK) != 0) {
+        problems.push_back(name + ": " + path + " can't be read by this user; change its owner with chown -R");
+    }
 }
 
 std::vector<std::string> find_node_problems(const Settings& settings) {
@@ -323,9 +266,6 @@ std::vector<std::string> find_problems(const Settings& settings) {
     Problems problems = find_node_problems(settings);
     check_urls("remote-signer", settings.remote_signers, problems);
     check_keys(settings, problems);
-    check_cluster_node(settings, problems);
-    check_clients(settings, problems);
-    check_vault(settings, problems);
     check_cluster(settings, problems);
     check_data_dir(settings, problems);
     if (settings.test_notifications && !settings.check) problems.emplace_back("test-notifications: needs --check");
@@ -417,10 +357,11 @@ std::optional<ethereum::UnsafeAddress> Settings::find_unsafe_address(const Addre
     return ethereum::find_unsafe_address(address, ethereum::find_public_network(cluster->chain.genesis_validators_root));
 }
 
-void choose_keystores(Settings& settings) {
-    if (settings.cluster_node.empty() || !settings.clients_listen.empty()) return;
-    if (!settings.keystores.empty() || !settings.remote_signers.empty()) return;
-    settings.keystores = (std::filesystem::path{settings.cluster_node} / distributed::kKeystoreFolder).string();
+std::string state_file(const Settings& settings, std::string_view suffix) {
+    const std::string name = settings.instance + std::string{suffix};
+    if (!settings.data_dir.empty()) return settings.data_dir + "/" + name;
+    const std::string socket = settings.control_socket_path();
+    return socket.empty() ? socket : socket.substr(0, socket.rfind('/') + 1) + name;
 }
 
 void choose_token_file(Settings& settings) {

@@ -165,6 +165,10 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
     [[nodiscard]] std::optional<ethereum::UnsafeAddress> find_unsafe_address(const Address& address) const;
     [[nodiscard]] bool watches_for_doppelgangers() const { return doppelganger_detection && !in_shares(); }
     [[nodiscard]] bool in_shares() const { return distributed || !cluster_node.empty(); }
+    // Whether any option is given that only holdfast-dv-node implements.
+    [[nodiscard]] bool has_dv_options() const {
+        return in_shares() || !stakewise_relayers.empty() || !(clients_listen + stakewise_relayer_ca + stakewise_lock).empty();
+    }
     // Whether invariant S6 concerns this kind of instance.
     [[nodiscard]] bool watches_for_splits() const {
         return !in_shares() && cluster && cluster->mode != protection::Mode::kShared;
@@ -193,13 +197,14 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
 // Why the options do not allow so many builders in --proposer-settings; empty if they do.
 [[nodiscard]] std::string builders_problem(const Settings& settings, std::size_t builders_in_file);
 
-// Where nothing is said of the keys, a cluster's node has its shares in its folder.
-void choose_keystores(Settings& settings);
+// The instance's name and `suffix`, in the data directory or else next to the control socket. Empty without either.
+[[nodiscard]] std::string state_file(const Settings& settings, std::string_view suffix);
 // Where nothing is said of the Keymanager API's token it is in the data directory.
 void choose_token_file(Settings& settings);
-// The cluster lock with the StakeWise vault's validators: --stakewise-lock, or else the one beside the key shares.
-[[nodiscard]] std::string vault_lock(const Settings& settings);
 
+// These two add what is wrong with the value of the option `name`.
+void check_urls(const std::string& name, const std::vector<std::string>& urls, Problems& problems);
+void check_path(const std::string& name, const std::string& path, bool directory, Problems& problems);
 // What is wrong with settings whose values are in range, one clear sentence each. Looks at files, not at the network. Empty
 // lists and names are not spoken of: that they are required is said elsewhere.
 [[nodiscard]] std::vector<std::string> find_problems(const Settings& settings);

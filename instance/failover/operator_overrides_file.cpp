@@ -14,13 +14,6 @@ constexpr Duration kOverridesRetry = std::chrono::seconds{5};
 
 }  // namespace
 
-std::string state_file(const Settings& settings, std::string_view suffix) {
-    const std::string name = settings.instance + std::string{suffix};
-    if (!settings.data_dir.empty()) return settings.data_dir + "/" + name;
-    const std::string socket = settings.control_socket_path();
-    return socket.empty() ? socket : socket.substr(0, socket.rfind('/') + 1) + name;
-}
-
 OperatorOverridesFile::OperatorOverridesFile(const Settings& settings, WorkerPool& workers)
     : path_{state_file(settings, ".orders.json")}, workers_{workers} {}
 

@@ -12,9 +12,6 @@
 
 namespace holdfast::instance {
 
-// The instance's name and `suffix`, in the data directory or else next to the control socket. Empty without either.
-[[nodiscard]] std::string state_file(const Settings& settings, std::string_view suffix);
-
 class OperatorOverridesFile {
 public:
     // The file is in the data directory, or else next to the control socket. Without either, only the other instance remembers

@@ -16,7 +16,7 @@ constexpr Duration kEvidenceFollowUp = std::chrono::milliseconds{200};
 }  // namespace
 
 Result<std::string> PeerEvidence::respond(std::string_view request) {
-    validator::EvidenceWatch* evidence = engine_ ? engine_->evidence() : nullptr;
+    validator::EvidenceWatch* evidence = connections_.engine != nullptr ? connections_.engine->evidence() : nullptr;
     if (evidence == nullptr) return failure(ErrorCode::kUnavailable, "starting: the beacon nodes are not connected yet");
     HOLDFAST_TRY(const validator::EvidenceMessage message, validator::parse_evidence_message(request));
     evidence->on_peer(message);
@@ -24,7 +24,7 @@ Result<std::string> PeerEvidence::respond(std::string_view request) {
 }
 
 void PeerEvidence::on_primary(const healthcheck::HealthDocument& health) {
-    if (health.has_evidence || engine_->evidence()->has_claims()) due_.notify_all();
+    if (health.has_evidence || connections_.engine->evidence()->has_claims()) due_.notify_all();
 }
 
 Task<Result<void>> PeerEvidence::exchange(std::string primary_url) {
@@ -32,7 +32,7 @@ Task<Result<void>> PeerEvidence::exchange(std::string primary_url) {
     request.method = "POST";
     request.url = std::move(primary_url).append(healthcheck::route::kEvidence.path);
     request.headers.push_back({"content-type", "application/json"});
-    request.body = validator::render_evidence_message(engine_->evidence()->message_for_peer());
+    request.body = validator::render_evidence_message(connections_.engine->evidence()->message_for_peer());
     const Result<net::HttpResponse> response =
         co_await http_.send(std::move(request), clock_.steady() + kEvidenceExchangeTimeout);
     if (!response) co_return response.error();
@@ -41,7 +41,7 @@ Task<Result<void>> PeerEvidence::exchange(std::string primary_url) {
     if (!response.value().ok()) co_return failure(ErrorCode::kRefused, "status " + std::to_string(response.value().status));
     const Result<validator::EvidenceMessage> message = validator::parse_evidence_message(response.value().body);
     if (!message) co_return message.error();
-    engine_->evidence()->on_peer(message.value());
+    connections_.engine->evidence()->on_peer(message.value());
     co_return success();
 }
 

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "healthcheck/document.hpp"
+#include "instance/nodes/connections.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/validator/engine.hpp"
@@ -15,9 +16,9 @@ namespace holdfast::instance {
 
 class PeerEvidence {
 public:
-    // The references must outlive the object. `engine` is null while the instance starts.
-    PeerEvidence(Clock& clock, net::HttpClient& http, const std::unique_ptr<validator::Engine>& engine)
-        : clock_{clock}, http_{http}, engine_{engine} {}
+    // The references must outlive the object.
+    PeerEvidence(Clock& clock, net::HttpClient& http, const Connections& connections)
+        : clock_{clock}, http_{http}, connections_{connections} {}
 
     // Primary only: the response to the secondary's request. kMalformed, or kUnavailable while the instance starts.
     [[nodiscard]] Result<std::string> respond(std::string_view request);
@@ -29,7 +30,7 @@ public:
 private:
     Clock& clock_;
     net::HttpClient& http_;
-    const std::unique_ptr<validator::Engine>& engine_;
+    const Connections& connections_;
     Notifier due_;
 
     Task<Result<void>> exchange(std::string primary_url);

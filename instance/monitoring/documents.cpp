@@ -6,7 +6,7 @@
 #include "healthcheck/pair/rules.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "instance/notify/ping.hpp"
-#include "instance/registry/registry_comparison.hpp"
+#include "instance/registry/live_configuration.hpp"
 #include "instance/validators/remaining_duties.hpp"
 #include "shared/base/program.hpp"
 #include "shared/net/url.hpp"
@@ -98,9 +98,7 @@ healthcheck::MachineFacts machine_facts(const Parts& parts, const StatusDocument
     const validator::EngineReports& reports = parts.engine->reports();
     for (const validator::RefusingNode& node : reports.refusing_nodes())
         facts.refusing_nodes.push_back({node.url, node.detail});
-    if (parts.dv_node == nullptr) return facts;
-    for (const auto& [node, why] : parts.dv_node->availability().unavailable)
-        facts.absent_dv_peers.push_back({std::to_string(node), why});
+    facts.absent_dv_peers = parts.absent_dv_peers;
     return facts;
 }
 
@@ -144,29 +142,6 @@ std::optional<healthcheck::StakeSummary> make_stake(const Parts& parts) {
     stake.currency = page::Currency::of_chain(spec.values());
     if (parts.engine->duties() != nullptr) add_first_and_last_duty(stake, *parts.engine, spec, parts.clock.now());
     return stake;
-}
-
-healthcheck::Configuration make_configuration(const Settings& settings, const duties::ValidatorRegistry& registry,
-                                              const std::vector<PublicKey>& keys) {
-    healthcheck::Configuration configuration;
-    if (settings.cluster) {
-        configuration.cluster = to_hex(settings.cluster->id());
-        configuration.chain = to_hex(settings.cluster->chain.genesis_validators_root);
-    }
-    if (!keys.empty()) {
-        configuration.keys = healthcheck::digest_of_keys(keys);
-        set_setting_digests(registry, keys, configuration);
-    }
-    configuration.key_count = keys.size();
-    configuration.threshold = settings.threshold();
-    configuration.threshold_explicit = settings.attestation_threshold > 0;
-    configuration.version = version();
-    return configuration;
-}
-
-bool update_last_fork(healthcheck::Configuration& configuration, const ethereum::ChainSpec& spec) {
-    const std::string fork = ethereum::describe(spec.forks().back());
-    return std::exchange(configuration.last_fork, fork) != fork;
 }
 
 Redundancy own_redundancy(const healthcheck::Coordinator& coordinator, const validator::Engine& engine) {

@@ -1,7 +1,6 @@
 // What an instance says of itself, put together from its parts.
 #pragma once
 
-#include "distributed/node.hpp"
 #include "healthcheck/clean_shutdowns.hpp"
 #include "healthcheck/document.hpp"
 #include "healthcheck/slot_history.hpp"
@@ -49,14 +48,8 @@ struct Parts {
     healthcheck::StartFacts::Wait start_waits_for{};
     healthcheck::ProposerFacts proposers{};
     std::string unsafe_fee_recipient{};
-    const distributed::DistributedNode* dv_node{nullptr};
+    std::vector<healthcheck::Failure> absent_dv_peers{};
 };
-
-// What must be the same at both; of the keys only once they are known (not empty).
-[[nodiscard]] healthcheck::Configuration make_configuration(const Settings& settings, const duties::ValidatorRegistry& registry,
-                                                            const std::vector<PublicKey>& keys);
-// Returns whether it changed.
-bool update_last_fork(healthcheck::Configuration& configuration, const ethereum::ChainSpec& spec);
 
 [[nodiscard]] healthcheck::Redundancy own_redundancy(const healthcheck::Coordinator& coordinator,
                                                      const validator::Engine& engine);

@@ -7,7 +7,6 @@
 #include "healthcheck/page/verdict.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "healthcheck/problems/problem_list.hpp"
-#include "instance/failover/operator_overrides_file.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/validator/split/hold_file.hpp"
@@ -32,14 +31,14 @@ bool has_stored_hold(const std::string& data_dir) {
 }  // namespace
 
 ProblemWatch::ProblemWatch(Clock& clock, WorkerPool& workers, const Settings& settings, Notifications& notifications,
-                           std::function<Parts()> parts)
+                           const SteadyTime& progress_at, std::function<Parts()> parts)
     : clock_{clock},
       workers_{workers},
       settings_{settings},
       notifications_{notifications},
       parts_{std::move(parts)},
       files_{clock, workers, settings},
-      progress_at_{clock.steady()} {}
+      progress_at_{progress_at} {}
 
 void ProblemWatch::start(TaskGroup& tasks, std::function<bool(const Address&)> is_paid) {
     start_.stored_hold = has_stored_hold(settings_.data_dir);

@@ -16,14 +16,12 @@ namespace holdfast::instance {
 
 class ProblemWatch {
 public:
-    // All references must outlive the object.
+    // All references must outlive the object. `progress_at`: when the start last made progress.
     ProblemWatch(Clock& clock, WorkerPool& workers, const Settings& settings, Notifications& notifications,
-                 std::function<Parts()> parts);
+                 const SteadyTime& progress_at, std::function<Parts()> parts);
 
     // Blocks on the disk. The tasks end by cancellation.
     void start(TaskGroup& tasks, std::function<bool(const Address&)> is_paid);
-    // The start has reached another step, or made progress in one.
-    void on_progress() { progress_at_ = clock_.steady(); }
     // Makes the error a problem, which both instances should know before report_failed_start(). `kind` is as in StartFacts.
     void on_failed_start(std::string error, std::string kind);
     Task<void> report_failed_start(bool restarts);
@@ -45,7 +43,7 @@ private:
     healthcheck::ProblemTimer timer_;
     healthcheck::LossWatch losses_;
     healthcheck::StartFacts start_;
-    SteadyTime progress_at_;
+    const SteadyTime& progress_at_;
     std::vector<healthcheck::Problem> own_;
     std::optional<std::vector<healthcheck::Problem>> others_;
     SteadyTime other_heard_;

@@ -66,7 +66,7 @@ QueueCache::Chain queue_sources(const Parts& parts, NodeClients& clients, const 
     const Slot slot = parts.engine->slots()->slot_at(now);
     QueueCache::Chain chain{.epoch = spec.epoch_of(slot), .rules = beacon::DepositRules::of(spec, spec.epoch_of(slot))};
     const std::vector<beacon::NodeState> states = parts.nodes->states();
-    const std::vector<validator_api::UpstreamNode> endpoints = clients.node_endpoints(parts.settings);
+    const std::vector<NodeEndpoint> endpoints = clients.node_endpoints(parts.settings);
     for (std::size_t i = 0; i < endpoints.size(); ++i) {
         const auto is_synced = [&](const beacon::NodeState& state) {
             return state.fitness == beacon::Fitness::kFit && !state.syncing &&

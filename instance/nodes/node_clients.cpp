@@ -31,8 +31,8 @@ std::vector<std::unique_ptr<beacon::BeaconNode>> NodeClients::make_nodes(const S
     return nodes;
 }
 
-std::vector<validator_api::UpstreamNode> NodeClients::node_endpoints(const Settings& settings) {
-    std::vector<validator_api::UpstreamNode> nodes;
+std::vector<NodeEndpoint> NodeClients::node_endpoints(const Settings& settings) {
+    std::vector<NodeEndpoint> nodes;
     for (std::size_t i = 0; i < settings.beacon_nodes.size(); ++i) {
         const NodeAccess& access = settings.node_access[i];
         nodes.push_back({&client_with(access.tls), settings.beacon_nodes[i], access.headers});

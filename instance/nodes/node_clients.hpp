@@ -7,8 +7,8 @@
 #include <tuple>
 #include <vector>
 
-#include "distributed/validator_api/client_api.hpp"
 #include "instance/config/settings.hpp"
+#include "instance/nodes/node_endpoint.hpp"
 #include "shared/beacon/beacon_node.hpp"
 #include "shared/net/http_client.hpp"
 
@@ -29,7 +29,7 @@ public:
     // Creates all configured beacon nodes. This object and `workers` must outlive them.
     [[nodiscard]] std::vector<std::unique_ptr<beacon::BeaconNode>> make_nodes(const Settings& settings, WorkerPool& workers);
     // The same nodes, for requests that are forwarded unchanged.
-    [[nodiscard]] std::vector<validator_api::UpstreamNode> node_endpoints(const Settings& settings);
+    [[nodiscard]] std::vector<NodeEndpoint> node_endpoints(const Settings& settings);
 
 private:
     using Key = std::tuple<std::string, std::string, std::string>;

@@ -1,37 +1,53 @@
-// An instance put together from its settings: listeners, keys, beacon nodes, quorum, engine, the driver of its rules; started
-// and stopped in that order.
+// An instance from its start to its stop. Each part is built from those before it; this class only orders their steps.
 #pragma once
 
-#include <functional>
 #include <memory>
 
-#include "healthcheck/role.hpp"
-#include "instance/config/settings.hpp"
-#include "shared/base/task.hpp"
+#include "instance/program/control_routes.hpp"
+#include "instance/program/failover_runtime.hpp"
+#include "instance/program/listeners.hpp"
+#include "instance/program/reading_routes.hpp"
+#include "instance/program/run.hpp"
 
 namespace holdfast::instance {
 
-// `settings`: with the cluster read.
-using RoleMaker = std::function<std::unique_ptr<healthcheck::Role>(const Settings& settings)>;
-
 class Program {
 public:
-    Program(Executor executor, Clock& clock, Settings settings, std::unique_ptr<healthcheck::Role> role);
-    Program(const Program&) = delete;
-    Program& operator=(const Program&) = delete;
-    ~Program();
+    Program(Executor executor, Clock& clock, Settings settings, std::unique_ptr<healthcheck::Role> role,
+            const ExtensionMaker& make_extension);
 
-    // Until stopped, or the check is done. The exit code: 0, or 1 after a sentence in the log.
+    // Runs until it is stopped, or until --check is done. Returns the exit code, after logging the reason for a failure.
     Task<int> run();
-    // Ends run(): before the start is complete at once; then when duty is handed over, or nobody can take it, and the duty of
-    // the slot under way is finished. Asked once more it doesn't wait for the handover.
+    // Ends run(). During the start it ends at once. Later it hands duty over, if the other instance can take it, and finishes
+    // the duties of the current slot. A second call ends the wait for the handover.
     void request_stop();
-    // The certificate's files are used as they are now.
-    void reload();
+    // Reads the certificate files again.
+    void reload() { monitoring_.certificates().renew(context_.clock.now()); }
 
 private:
-    class Impl;
-    std::unique_ptr<Impl> impl_;
+    Context context_;
+    KeyRuntime keys_{context_};
+    std::unique_ptr<Extension> extension_;
+    DutyRuntime duties_{context_, keys_, *extension_};
+    MonitoringRuntime monitoring_{context_, keys_, duties_, *extension_, [this] { return reload_tls(); }};
+    PeerEvidence evidence_{context_.clock, *context_.cluster_http, context_.connections};
+    ReadingRoutes reading_routes_{context_, keys_, duties_, monitoring_};
+    ControlRoutes control_routes_{context_, keys_, duties_, monitoring_, evidence_};
+    std::unique_ptr<Listeners> listeners_;
+    std::unique_ptr<FailoverRuntime> failover_;
+    TaskGroup main_{context_.executor};
+    bool listening_{false};
+    Result<void> outcome_{success()};
+
+    Task<void> work();
+    Task<Result<void>> start_and_run();
+    Result<void> listen();
+    [[nodiscard]] Result<void> reload_tls() const { return listeners_ ? listeners_->reload_tls() : success(); }
+    Task<Result<void>> start_duties();
+    void start_failover();
+    Task<void> give_up_start(SteadyTime deadline);
+    Task<void> stop_engine();
+    Task<void> close();
 };
 
 }  // namespace holdfast::instance

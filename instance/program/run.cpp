@@ -5,6 +5,8 @@
 #include <variant>
 
 #include "instance/config/options.hpp"
+#include "instance/program/dv_node_launch.hpp"
+#include "instance/program/program.hpp"
 #include "shared/base/event_loop.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_format.hpp"
@@ -34,11 +36,11 @@ Task<void> reload_on_signal(ReloadSignal& signal, Program& program) {
     }
 }
 
-int run(const Settings& settings, const RoleMaker& make_role) {
+int run(const Settings& settings, const RoleMaker& make_role, const ExtensionMaker& make_extension) {
     init_logging(settings.log_level);
     EventLoop loop;
     Clock& clock{loop.clock()};
-    Program program{loop.executor(), clock, settings, make_role(settings)};
+    Program program{loop.executor(), clock, settings, make_role(settings), make_extension};
     StopSignal stop{loop.executor()};
     ReloadSignal reload{loop.executor()};
     int code = kExitFailed;
@@ -58,15 +60,36 @@ int complain(const Settings& settings, const Problems& problems) {
 
 }  // namespace
 
-int run_main(int argc, char** argv, Part part, RoleMaker make_role) {
+int run_main(int argc, char** argv, Part part, const RoleMaker& make_role) {
     prepare_process();
+    const std::vector<std::string> arguments{argv + 1, argv + argc};
     Settings settings{part};
-    const OptionSet::Outcome outcome = make_options(settings).parse({argv + 1, argv + argc});
+    OptionSet options = declare_options(settings);
+    OptionValues given;
+    options.record_in(given);
+    // The files of a DV node are left to its own program, because a pipe can be read only once.
+    options.check_with([&settings](Problems& problems) {
+        if (!settings.has_dv_options()) complete_settings(settings, problems);
+    });
+    const OptionSet::Outcome outcome = options.parse(arguments);
+    // That program would not see the mistakes in a configuration that came through a pipe.
+    const bool is_final = std::holds_alternative<Problems>(outcome) && has_config_pipe(settings);
+    if (settings.has_dv_options() && !is_final) {
+        const Result<int> code = become_dv_node(settings, arguments, given);
+        if (code) return code.value();
+        complain(settings, {code.error().message});
+        return kExitFailed;  // it may be only a moment in an upgrade, so a service manager should try again
+    }
+    return run_instance(settings, outcome, make_role, [](Context&, KeyRuntime&) { return std::make_unique<Extension>(); });
+}
+
+int run_instance(const Settings& settings, const OptionSet::Outcome& outcome, const RoleMaker& make_role,
+                 const ExtensionMaker& make_extension) {
     if (const auto* problems = std::get_if<Problems>(&outcome)) return complain(settings, *problems);
     if (const auto* answer = std::get_if<OptionSet::Answer>(&outcome)) {
         return std::fputs(answer->text.c_str(), stdout) < 0 ? kExitFailed : kExitDone;
     }
-    return run(settings, make_role);
+    return run(settings, make_role, make_extension);
 }
 
 }  // namespace holdfast::instance

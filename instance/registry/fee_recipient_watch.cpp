@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "instance/failover/operator_overrides_file.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_throttle.hpp"

@@ -4,27 +4,62 @@
 #include <set>
 #include <utility>
 
-#include "distributed/instance/distributed_runtime.hpp"
-#include "instance/monitoring/documents.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/program.hpp"
 
 namespace holdfast::instance {
 
+namespace {
+
+// What must be the same at both instances. The keys are included once there are any.
+healthcheck::Configuration make_configuration(const Settings& settings, const duties::ValidatorRegistry& registry,
+                                              const std::vector<PublicKey>& keys) {
+    healthcheck::Configuration configuration;
+    if (settings.cluster) {
+        configuration.cluster = to_hex(settings.cluster->id());
+        configuration.chain = to_hex(settings.cluster->chain.genesis_validators_root);
+    }
+    if (!keys.empty()) {
+        configuration.keys = healthcheck::digest_of_keys(keys);
+        set_setting_digests(registry, keys, configuration);
+    }
+    configuration.key_count = keys.size();
+    configuration.threshold = settings.threshold();
+    configuration.threshold_explicit = settings.attestation_threshold > 0;
+    configuration.version = version();
+    return configuration;
+}
+
+}  // namespace
+
+bool update_last_fork(healthcheck::Configuration& configuration, const ethereum::ChainSpec& spec) {
+    const std::string fork = ethereum::describe(spec.forks().back());
+    return std::exchange(configuration.last_fork, fork) != fork;
+}
+
+LiveConfiguration::LiveConfiguration(const Settings& settings, const duties::ValidatorRegistry& registry,
+                                     PeerExclusions& exclusions, const SignerStack& signer, const Connections& connections,
+                                     std::function<void()> on_change)
+    : settings_{settings},
+      registry_{registry},
+      configuration_{make_configuration(settings, registry, {})},
+      exclusions_{exclusions},
+      signer_{signer},
+      connections_{connections},
+      on_change_{std::move(on_change)} {}
+
 void LiveConfiguration::on_keys() {
-    signer_->update_registry();
-    const std::vector<PublicKey> keys = signer_->guarded().keys();
+    signer_.update_registry();
+    const std::vector<PublicKey> keys = signer_.guarded().keys();
     if (!keys.empty()) last_keys_ = keys;
     healthcheck::Configuration before = std::exchange(configuration_, make_configuration(settings_, registry_, keys));
     configuration_.examples = std::move(before.examples);
     exclusions_.update(configuration_);
     if (settings_.part == Part::kSecondary && before.fee_recipients != configuration_.fee_recipients) update_proposers();
-    if (engine_) engine_->set_register_on_duty_only(!registrations_agree());
+    if (connections_.engine != nullptr) connections_.engine->set_register_on_duty_only(!registrations_agree());
     on_change_();
     update_proposer_facts();
     check_fee_recipients(keys);
-    const std::string ineffective = ineffective_settings_warning(registry_);
-    if (!ineffective.empty() && ineffective != ineffective_warning_) log_warn("{}", ineffective);
-    ineffective_warning_ = ineffective;
 }
 
 void LiveConfiguration::update_proposer_facts() {
@@ -57,17 +92,17 @@ void LiveConfiguration::on_settings() {
 
 void LiveConfiguration::on_sources_changed() {
     on_settings();
-    if (engine_) engine_->look_at_keys();
+    if (connections_.engine != nullptr) connections_.engine->look_at_keys();
 }
 
 void LiveConfiguration::update_proposers() {
-    if (!engine_) return;
+    if (connections_.engine == nullptr) return;
     duties::ProposerSettings proposers = registry_.proposers();
     const bool agrees = primary_fee_recipients_ &&
                         (primary_fee_recipients_->empty() || primary_fee_recipients_ == configuration_.fee_recipients);
     proposers.prepare_on_duty_only = !agrees;
     proposers.register_on_duty_only = !registrations_agree();
-    engine_->use_proposers(std::move(proposers));
+    connections_.engine->use_proposers(std::move(proposers));
 }
 
 bool LiveConfiguration::registrations_agree() const {
@@ -79,7 +114,7 @@ void LiveConfiguration::on_primary(const healthcheck::PolledAnswer& answer) {
     polled_ = answer.health
                   ? RegisteredValues{answer.health->configuration.fee_recipients, answer.health->configuration.gas_limit}
                   : RegisteredValues{};
-    if (engine_) engine_->set_register_on_duty_only(!registrations_agree());
+    if (connections_.engine != nullptr) connections_.engine->set_register_on_duty_only(!registrations_agree());
     // For this instance's beacon nodes, what a primary said last still holds while it is silent or starting.
     const std::string said = answer.health ? answer.health->configuration.fee_recipients : std::string{};
     if (!primary_fee_recipients_ || (!said.empty() && said != *primary_fee_recipients_)) {

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <functional>
-#include <memory>
 
 #include "instance/registry/peer_exclusions.hpp"
 #include "instance/registry/proposer_facts.hpp"
@@ -12,19 +11,14 @@
 
 namespace holdfast::instance {
 
+// Returns whether it changed.
+bool update_last_fork(healthcheck::Configuration& configuration, const ethereum::ChainSpec& spec);
+
 class LiveConfiguration {
 public:
-    // The references must outlive the object. `engine` may still be null at a change. `on_change`: current() has changed.
-    LiveConfiguration(const Settings& settings, const duties::ValidatorRegistry& registry, healthcheck::Configuration initial,
-                      PeerExclusions& exclusions, const std::unique_ptr<SignerStack>& signer,
-                      const std::unique_ptr<validator::Engine>& engine, std::function<void()> on_change)
-        : settings_{settings},
-          registry_{registry},
-          configuration_{std::move(initial)},
-          exclusions_{exclusions},
-          signer_{signer},
-          engine_{engine},
-          on_change_{std::move(on_change)} {}
+    // The references must outlive the object. `on_change`: current() has changed.
+    LiveConfiguration(const Settings& settings, const duties::ValidatorRegistry& registry, PeerExclusions& exclusions,
+                      const SignerStack& signer, const Connections& connections, std::function<void()> on_change);
 
     [[nodiscard]] const healthcheck::Configuration& current() const { return configuration_; }
     // See HealthDocument::keys_removed.
@@ -56,14 +50,13 @@ private:
     const duties::ValidatorRegistry& registry_;
     healthcheck::Configuration configuration_;
     PeerExclusions& exclusions_;
-    const std::unique_ptr<SignerStack>& signer_;
-    const std::unique_ptr<validator::Engine>& engine_;
+    const SignerStack& signer_;
+    const Connections& connections_;
     std::function<void()> on_change_;
     std::optional<GloasSchedule> gloas_;
     healthcheck::ProposerFacts proposer_facts_;
     ethereum::UnsafeAddress unsafe_;
-    std::vector<PublicKey> last_keys_;  // as of when there last were any
-    std::string ineffective_warning_;
+    std::vector<PublicKey> last_keys_;                   // as of when there last were any
     std::optional<std::string> primary_fee_recipients_;  // its digest; none before the first poll, empty if unknown
     RegisteredValues polled_;                            // the primary's, at the latest poll; empty if that has failed
 

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "healthcheck/endpoint.hpp"
-#include "instance/failover/operator_overrides_file.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/tick.hpp"

@@ -5,7 +5,6 @@
 #include <span>
 #include <utility>
 
-#include "distributed/duties/cluster_validators.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
@@ -28,20 +27,6 @@ constexpr Duration kFirstReadPause = std::chrono::seconds{1};
 constexpr Duration kFileSettleTime = std::chrono::milliseconds{250};
 // A read from a hung file system can't be cancelled, so it is only reported.
 constexpr Duration kUpdateTimeMax = std::chrono::seconds{30};
-constexpr std::size_t kProblemBytesMax = 400;
-// A change of fee recipients normally reaches all DV peers sooner.
-constexpr std::size_t kDifferingSlotsMax = 5;
-
-// Messages may quote the URL, or a response that quotes it.
-std::string without_secrets(std::string message, const std::string& location) {
-    if (duties::is_url(location)) {
-        const std::string with_path = net::redact_query(location);
-        const std::size_t at = message.find(with_path);
-        if (at != std::string::npos) message.replace(at, with_path.size(), net::redact(location));
-        message = net::strike_out(std::move(message), net::secrets_of(location));
-    }
-    return shortened(message, kProblemBytesMax);
-}
 
 // Opening a pipe would block until another process writes to it.
 Result<std::string> read_source_file(const std::string& path) {
@@ -69,7 +54,7 @@ void SettingsFollower::add_sources() {
     const auto add = [this](const std::string& location, bool has_one_address) {
         const auto same = [&](const Source& one) { return one.location == location && one.has_one_address == has_one_address; };
         if (location.empty() || std::ranges::any_of(sources_, same)) return;
-        sources_.push_back({location, has_one_address});
+        sources_.push_back({{location}, has_one_address});
         if (!disk_) disk_ = std::make_unique<WorkerPool>(1);
         if (http_ || !duties::is_url(location)) return;
         net::HttpClientOptions options;
@@ -83,11 +68,15 @@ void SettingsFollower::add_sources() {
     for (const std::string& file : registry_.fee_recipient_files()) add(file, true);
 }
 
-duties::FeeRecipients SettingsFollower::fee_recipients(const std::vector<PublicKey>& keys) const {
+duties::FeeRecipients fee_recipients_of(const duties::ValidatorRegistry& registry, const std::vector<PublicKey>& keys) {
     duties::FeeRecipients all;
     all.reserve(keys.size());
-    for (const PublicKey& key : keys) all.push_back(registry_.find(key).settings.fee_recipient);
+    for (const PublicKey& key : keys) all.push_back(registry.find(key).settings.fee_recipient);
     return all;
+}
+
+Task<void> wait_for_next_period(Clock& clock, Duration period) {
+    co_await sleep_for(clock, period - std::chrono::duration_cast<Duration>(clock.now().time_since_epoch()) % period);
 }
 
 Task<Result<SettingsFollower::Version>> SettingsFollower::read(std::string location) {
@@ -122,7 +111,7 @@ Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
     const std::string name = duties::shown_source(source.location);
     for (const std::string& warning : parsed.value().warnings) log_warn("Proposer settings: {}", warning);
     const std::vector<PublicKey> keys = registry_.keys();
-    const duties::FeeRecipients before = fee_recipients(keys);
+    const duties::FeeRecipients before = fee_recipients_of(registry_, keys);
     if (source.has_one_address) {
         registry_.set_file_address(source.location, parsed.value().defaults.fee_recipient.value_or(Address{}));
     } else {
@@ -133,7 +122,7 @@ Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
     }
     if (source.applied) {
         log_info("Applied the changed settings from {}; {}", name,
-                 duties::describe_fee_recipient_changes(before, fee_recipients(keys)));
+                 duties::describe_fee_recipient_changes(before, fee_recipients_of(registry_, keys)));
     }
     source.applied = version.digest;
     co_return success();
@@ -179,7 +168,7 @@ Task<Result<void>> SettingsFollower::load_source(Source& source) {
             }
         }
         if (source.applied) {
-            report(source, updated);
+            source.report(updated, clock_.steady());
             co_return success();
         }
         if (clock_.steady() >= give_up) {
@@ -207,126 +196,25 @@ Task<Result<void>> SettingsFollower::load() {
     co_return success();
 }
 
-Task<Result<void>> SettingsFollower::load_cluster(const distributed::NodeFolder& folder, distributed::HttpTransport& peers) {
-    if (!disk_) disk_ = std::make_unique<WorkerPool>(1);
-    auto work = [&folder, data_dir = settings_.data_dir] {
-        return distributed::RegistrationStore::open(folder.lock, folder.path, data_dir);
-    };
-    Result<distributed::RegistrationStore> store = co_await disk_->run(std::move(work));
-    if (!store) co_return store.error();
-    Source source{(folder.path / distributed::kOverridesFile).string()};
-    cluster_ = std::make_unique<Cluster>(Cluster{folder, peers, std::move(store).value(), std::move(source)});
-    apply_cluster();
-    const std::size_t count = cluster_->store.registrations().overrides().size();
-    if (count > 0) {
-        log_info("{} overrides the lock's fee recipient and gas limit for {} validators", cluster_->source.location, count);
-    }
-    co_await save_and_report_cluster();
-    co_return success();
-}
-
-void SettingsFollower::apply_cluster() {
-    const distributed::NodeFolder& folder = cluster_->folder;
-    cluster_->peers.set_registrations(cluster_->store.registrations().overrides());
-    registry_.set_cluster(distributed::cluster_validators(folder.lock, folder.node, cluster_->store.registrations()));
-}
-
-Task<void> SettingsFollower::save_and_report_cluster() {
-    Result<void> outcome = success();
-    if (!settings_.check) {
-        auto work = [store = &cluster_->store] { return store->save_applied(); };
-        outcome = co_await disk_->run(std::move(work));
-    }
-    // A node's folder may be read-only on purpose.
-    if (!outcome && settings_.data_dir.empty()) {
-        if (cluster_->save_problem.on_failure("not saved", clock_.steady())) {
-            log_warn(
-                "Cannot save the applied builder registrations: {}. Set --data-dir, so that a restart without {} does not "
-                "revert them",
-                outcome.error().message, distributed::kOverridesFile);
-        }
-        outcome = success();
-    }
-    if (!cluster_->store.problem().empty()) outcome = failure(ErrorCode::kInvalidArgument, cluster_->store.problem());
-    report(cluster_->source, outcome);
-}
-
-Task<void> SettingsFollower::update_cluster(const std::function<void()>& on_change, std::vector<std::string> of_peers) {
-    cluster_->source.busy_since = clock_.steady();
-    auto work = [store = &cluster_->store, of_peers = std::move(of_peers)] {
-        bool received = false;
-        for (const std::string& overrides : of_peers) {
-            const Result<bool> adopted = store->adopt(overrides);
-            if (!adopted) log_warn("Rejected the builder registrations of a peer: {}", adopted.error().message);
-            received = received || (adopted && adopted.value());
-        }
-        if (received) log_info("Received newer builder registrations from a peer");
-        return store->reload() || received;
-    };
-    const bool changed = co_await disk_->run(std::move(work));
-    if (changed) {
-        std::vector<PublicKey> keys;
-        for (const auto& validator : cluster_->folder.lock.validators) keys.push_back(validator.key);
-        const duties::FeeRecipients before = fee_recipients(keys);
-        apply_cluster();
-        log_info("Applied the builder registrations from {}; {}", cluster_->source.location,
-                 duties::describe_fee_recipient_changes(before, fee_recipients(keys)));
-        on_change();
-    }
-    co_await save_and_report_cluster();
-    cluster_->source.busy_since.reset();
-}
-
-// All nodes send at the same time, so a short wait lets them apply a change within the same slot.
-Task<void> SettingsFollower::exchange_registrations(const std::function<void()>& on_change) {
-    cluster_->peers.send_registrations();
-    co_await sleep_for(clock_, settings_.cluster->chain.slot_duration / 24);
-    std::string fetched = co_await cluster_->peers.fetch_registrations();
-    std::vector<std::string> received = cluster_->peers.take_registrations();
-    if (!fetched.empty()) received.push_back(std::move(fetched));
-    if (!received.empty()) co_await update_cluster(on_change, std::move(received));
-    compare_fee_recipients();
-}
-
-void SettingsFollower::compare_fee_recipients() {
-    const distributed::NodesView view = cluster_->peers.view();
-    std::string nodes;
-    for (std::size_t node = 0; node < view.nodes.size(); ++node) {
-        if (view.nodes[node].heard && view.nodes[node].other_fee_recipients)
-            nodes.append(nodes.empty() ? "" : ", ").append(distributed::name_of_node(node));
-    }
-    cluster_->differing_slots = nodes.empty() ? 0 : cluster_->differing_slots + 1;
-    cluster_->difference.clear();
-    if (cluster_->differing_slots < kDifferingSlotsMax) return;
-    cluster_->difference = "this node has other fee recipients than " + nodes + ", so blocks can be missed: copy the newest " +
-                           distributed::kOverridesFile + " to all nodes, or sign a newer change if two have the same timestamp";
-}
-
 Task<void> SettingsFollower::run(std::function<void()> on_change) {
     add_sources();
     const Duration period = settings_.cluster->chain.slot_duration;
     scan_edits();
     co_await review_edits();
-    while (!sources_.empty() || cluster_ || edits_unsaved_ || !edits_.problem().empty()) {
-        // By the wall clock, so that both instances of a pair see a change at the same time.
-        co_await sleep_for(clock_, period - std::chrono::duration_cast<Duration>(clock_.now().time_since_epoch()) % period);
-        if (cluster_) {
-            std::vector<std::string> received = cluster_->peers.take_registrations();
-            co_await update_cluster(on_change, std::move(received));
-        }
+    while (!sources_.empty() || edits_unsaved_ || !edits_.problem().empty()) {
+        co_await wait_for_next_period(clock_, period);
         for (Source& source : sources_) {
             const std::optional<Root> before = source.applied;
             source.busy_since = clock_.steady();
             const Result<void> updated = co_await update(source);
             source.busy_since.reset();
-            report(source, updated);
+            source.report(updated, clock_.steady());
             if (source.applied == before) continue;
             on_change();
             if (!source.has_one_address) report_unknown_keys();
             scan_edits();
         }
         co_await review_edits();
-        if (cluster_) co_await exchange_registrations(on_change);
     }
 }
 
@@ -359,25 +247,15 @@ void SettingsFollower::report_unknown_keys() const {
     if (!unknown.empty()) log_warn("proposer-settings: {}", unknown);
 }
 
-void SettingsFollower::report(Source& source, const Result<void>& outcome) {
-    if (outcome) {
-        if (source.problem.on_success())
-            log_info("The settings from {} are up to date again", duties::shown_source(source.location));
-    } else if (source.problem.on_failure(without_secrets(outcome.error().message, source.location), clock_.steady())) {
-        log_warn("Proposer settings: {}; the last valid version stays in use", source.problem.why());
-    }
-}
-
 std::vector<validator::HealthCheck> SettingsFollower::checks() const {
-    std::vector<const Source*> followed;
-    if (cluster_) followed.push_back(&cluster_->source);
+    std::vector<const SourceState*> followed = other_sources_;
     for (const Source& source : sources_) followed.push_back(&source);
     const std::string& of_folder = registry_.folder_problem();
     if (!of_folder.empty()) return {{health::Check::kProposerSettings, false, of_folder}};
     std::string names;
     std::string problems;
-    for (const Source* one : followed) {
-        const Source& source = *one;
+    for (const SourceState* one : followed) {
+        const SourceState& source = *one;
         names.append(names.empty() ? "" : ", ").append(duties::shown_source(source.location));
         if (!source.problem.why().empty()) problems.append(source.problem.why()).append("; ");
         if (source.busy_since && clock_.steady() - *source.busy_since > kUpdateTimeMax) {
@@ -385,7 +263,9 @@ std::vector<validator::HealthCheck> SettingsFollower::checks() const {
         }
     }
     if (!problems.empty()) return {{health::Check::kProposerSettings, false, problems + "the last valid version stays in use"}};
-    if (cluster_ && !cluster_->difference.empty()) return {{health::Check::kProposerSettings, false, cluster_->difference}};
+    for (const SourceState* source : followed) {
+        if (!source->conflict.empty()) return {{health::Check::kProposerSettings, false, source->conflict}};
+    }
     if (const std::optional<PublicKey> key = registry_.key_enabled_again()) {
         return {{health::Check::kProposerSettings, false, to_hex(*key) + " is enabled again, but signs only after a restart"}};
     }

@@ -8,9 +8,9 @@
 #include <string>
 #include <utility>
 
-#include "distributed/instance/share_history.hpp"
 #include "instance/signing/history_rules.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/json_reader.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/beacon/liveness_epoch.hpp"
@@ -269,6 +269,19 @@ Task<Result<void>> require_history(HistoryCheckInput input, SteadyTime deadline)
     HistoryCheck check{std::move(input), deadline};
     const Result<void> result = co_await check.run();
     co_return result;
+}
+
+bool has_attestation_data(std::string_view record) {
+    JsonReader reader{record};
+    bool found = false;
+    reader.object([&](std::string_view name) {
+        if (name != "attestation") return reader.skip();
+        reader.object([&](std::string_view field) {
+            found = found || field == "data";
+            reader.skip();
+        });
+    });
+    return found;
 }
 
 }  // namespace holdfast::instance

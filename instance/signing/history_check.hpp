@@ -29,4 +29,7 @@ struct HistoryCheckInput {
 // kRefused: the operator must act. Any other failure may be temporary.
 [[nodiscard]] Task<Result<void>> require_history(HistoryCheckInput input, SteadyTime deadline);
 
+// Whether a protector's JSON record of one key has attestation data. Only its own approvals do; imports have none.
+[[nodiscard]] bool has_attestation_data(std::string_view record);
+
 }  // namespace holdfast::instance

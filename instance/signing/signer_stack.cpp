@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "distributed/instance/distributed_runtime.hpp"
-#include "distributed/partial_signatures/charon_signer.hpp"
 #include "instance/nodes/measured.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
@@ -45,7 +43,8 @@ private:
 
 }  // namespace
 
-Task<Result<void>> SignerStack::load(std::stop_token stop) {
+Task<Result<void>> SignerStack::load(SignerLayers& layers, std::stop_token stop) {
+    layers_ = &layers;
     const Settings& settings = deps_.settings;
     const Result<void> managed = co_await load_managed();
     HOLDFAST_CO_TRY(managed);
@@ -57,7 +56,10 @@ Task<Result<void>> SignerStack::load(std::stop_token stop) {
         Result<SignerPointer> connected = co_await connect_signers(std::move(local));
         HOLDFAST_CO_TRY(remote, std::move(connected));
     }
-    if (!settings.clients_listen.empty()) remote = deps_.distributed->make_client_signer(settings.cluster->chain.slot_duration);
+    if (SignerPointer added = layers.make_backend()) {
+        remote = std::move(added);
+        has_added_backend_ = true;
+    }
     backends_ =
         std::make_unique<CountedDoor>(join_backends(std::move(loaded).value(), std::move(remote)), deps_.engine_metrics);
     guarded_ = std::make_unique<RegistryGuard>(*backends_, deps_.registry);
@@ -86,42 +88,28 @@ SignerPointer SignerStack::join_backends(signing::LoadedKeys loaded, SignerPoint
     return all;
 }
 
-signing::SigningDoor& SignerStack::make_duty_signer() {
-    if (deps_.distributed != nullptr) return deps_.distributed->threshold_signer();
-    if (!deps_.settings.distributed) return *guarded_;
-    distributed::IndexOf index_of = [this](const PublicKey& key) -> std::optional<ValidatorIndex> {
-        const auto validator = deps_.engine()->validators().find(key);
-        return validator ? std::optional{validator->index} : std::nullopt;
-    };
-    middleware_ = std::make_unique<distributed::CharonSigner>(*guarded_, *deps_.nodes(), deps_.clock, std::move(index_of));
-    return *middleware_;
-}
-
 RemoteSigners SignerStack::remote_signers() const {
     if (managed_) return managed_->remote_signers();
     return {remote_, nullptr, [this](const PublicKey& key) { return !deps_.registry.may_sign(key); }};
 }
 
-std::vector<PublicKey> SignerStack::validator_keys() const {
-    return deps_.distributed != nullptr ? deps_.distributed->keys().validator_keys_of(guarded_->keys()) : guarded_->keys();
-}
+std::vector<PublicKey> SignerStack::validator_keys() const { return layers_->validator_keys(guarded_->keys()); }
 
 void SignerStack::update_registry() const {
     if (remote_ != nullptr) deps_.registry.set_remote_keys(remote_->keys());
-    if (!deps_.settings.clients_listen.empty()) deps_.registry.set_remote_keys(backends_->keys());
+    if (has_added_backend_) deps_.registry.set_remote_keys(backends_->keys());
 }
 
 SignerHooks SignerStack::signer_hooks() {
     SignerHooks hooks;
     hooks.chain = [this]() -> std::optional<signing::SignedChain> {
-        // The quorum client exists once the beacon nodes are known to be on the cluster's chain.
-        if (deps_.quorum() == nullptr) return std::nullopt;
-        beacon::BeaconNodes& nodes = *deps_.nodes();
+        if (deps_.connections.quorum == nullptr) return std::nullopt;
+        beacon::BeaconNodes& nodes = *deps_.connections.nodes;
         return signing::SignedChain{nodes.spec(), nodes.genesis(), nodes.types()};
     };
     hooks.may_probe = [this](const PublicKey& key) { return deps_.registry.may_sign(key); };
     hooks.is_active = [this](const PublicKey& key) {
-        const validator::Engine* engine = deps_.engine();
+        const validator::Engine* engine = deps_.connections.engine;
         if (engine == nullptr || !engine->validators().known()) return true;
         return engine->has_duties(deps_.registry.validator_key(key));
     };
@@ -131,13 +119,10 @@ SignerHooks SignerStack::signer_hooks() {
 Task<Result<void>> SignerStack::load_managed() {
     if (deps_.settings.data_dir.empty()) co_return success();
     ManagedKeysHooks hooks;
-    hooks.engine = deps_.engine;
-    hooks.nodes = deps_.nodes;
-    hooks.quorum = deps_.quorum;
-    hooks.signer = [this] {
-        return deps_.distributed != nullptr && deps_.engine() != nullptr ? &deps_.distributed->threshold_signer()
-                                                                         : guarded_.get();
-    };
+    hooks.engine = [this] { return deps_.connections.engine; };
+    hooks.nodes = [this] { return deps_.connections.nodes; };
+    hooks.quorum = [this] { return deps_.connections.quorum; };
+    hooks.signer = [this] { return guarded_ ? &layers_->exit_signer(*guarded_) : nullptr; };
     hooks.remote = [this] { return remote_; };
     hooks.on_keys = deps_.on_keys;
     hooks.on_settings = deps_.on_settings;

@@ -2,13 +2,10 @@
 // has the table of the guards that apply.
 //
 //   duties            validator::SigningGuard, then
-//     DV layer        --dv-node-dir: ThresholdSigner; --distributed: CharonSigner
-//   StakeWise
+//     added layers    see SignerLayers; none for whole keys
 //     registry guard  no key that is disabled or deleted
 //     counters
-//     backends        keystores, else remote keys of the Keymanager API, else --remote-signer or --clients-listen
-//
-// Keymanager exits enter at the DV layer of --dv-node-dir, and otherwise at the registry guard.
+//     backends        keystores, else remote keys of the Keymanager API, else --remote-signer or an added backend
 #pragma once
 
 #include <functional>
@@ -17,15 +14,15 @@
 #include <string>
 #include <vector>
 
+#include "instance/nodes/connections.hpp"
 #include "instance/signing/managed_keys.hpp"
+#include "instance/signing/signer_layers.hpp"
 #include "shared/signing/folder_use.hpp"
 #include "shared/signing/guarded_signer.hpp"
 #include "shared/signing/keystore_directory.hpp"
 #include "shared/validator/engine_metrics.hpp"
 
 namespace holdfast::instance {
-
-class DistributedRuntime;
 
 // All references must outlive the stack. It feeds `registry`.
 struct SignerStackDependencies {
@@ -38,11 +35,7 @@ struct SignerStackDependencies {
     SignerMetrics& signer_metrics;
     validator::EngineMetrics& engine_metrics;
     TaskGroup& background;
-    DistributedRuntime* distributed;  // null without --dv-node-dir
-    // Each returns null until startup has created it.
-    std::function<validator::Engine*()> engine;
-    std::function<beacon::BeaconNodes*()> nodes;
-    std::function<protection::QuorumClient*()> quorum;
+    const Connections& connections;
     std::function<void(std::string)> on_step;
     // The Keymanager API has changed keys or settings.
     std::function<void()> on_keys;
@@ -53,8 +46,8 @@ class SignerStack {
 public:
     explicit SignerStack(SignerStackDependencies deps) : deps_{std::move(deps)} {}
 
-    // `stop` ends the decryption, which a cancellation does not reach.
-    Task<Result<void>> load(std::stop_token stop);
+    // `layers` must outlive every later call. `stop` ends the decryption, which a cancellation does not reach.
+    Task<Result<void>> load(SignerLayers& layers, std::stop_token stop);
     // Null without a data directory.
     [[nodiscard]] ManagedKeys* managed() const { return managed_.get(); }
     [[nodiscard]] RemoteSigners remote_signers() const;
@@ -62,8 +55,6 @@ public:
     // The rest needs a successful load().
     // The registry guard. With shares of keys, it signs with the shares.
     [[nodiscard]] signing::GuardedSigner& guarded() const { return *guarded_; }
-    // For the engine, once the beacon nodes are connected and the DV node has begun. Call it once.
-    [[nodiscard]] signing::SigningDoor& make_duty_signer();
     // The public keys of the validators: the group keys, where this instance has shares.
     [[nodiscard]] std::vector<PublicKey> validator_keys() const;
     // Tells the registry which keys the remote signers have now.
@@ -74,12 +65,13 @@ public:
 private:
     bool awaits_signers_{false};
     SignerStackDependencies deps_;
+    SignerLayers* layers_{nullptr};
+    bool has_added_backend_{false};  // from layers_
     std::unique_ptr<signing::FolderUse> folder_use_;
     std::unique_ptr<ManagedKeys> managed_;
     std::unique_ptr<signing::SigningDoor> backends_;
     std::unique_ptr<signing::GuardedSigner> guarded_;
-    std::unique_ptr<signing::SigningDoor> middleware_;  // null without --distributed
-    signing::RemoteSignerPool* remote_{nullptr};        // among the backends; null without --remote-signer
+    signing::RemoteSignerPool* remote_{nullptr};  // among the backends; null without --remote-signer
 
     [[nodiscard]] SignerHooks signer_hooks();
     Task<Result<void>> load_managed();

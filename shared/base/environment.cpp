@@ -2,12 +2,15 @@
 
 #include <openssl/rand.h>
 #include <sys/file.h>
+#include <unistd.h>
 
 #include <array>
 #include <bit>
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <cerrno>
 #include <chrono>
+#include <filesystem>
 
 #include "shared/base/assert.hpp"
 #include "shared/base/real_clock.hpp"
@@ -70,6 +73,19 @@ std::function<void()> Environment::disk_writer(const Executor& /*executor*/, con
 }
 
 int Environment::lock_file(int descriptor, int operation) { return ::flock(descriptor, operation); }
+
+Result<int> Environment::exec(const std::string& program, std::vector<std::string> arguments) {
+    std::error_code error;
+    const std::filesystem::path path = std::filesystem::read_symlink("/proc/self/exe", error).parent_path() / program;
+    if (error) return failure(ErrorCode::kIo, "cannot find " + program + " through /proc/self/exe: " + error.message());
+    std::vector<char*> argv;
+    argv.reserve(arguments.size() + 1);
+    for (std::string& argument : arguments) argv.push_back(argument.data());
+    argv.push_back(nullptr);
+    ::execv(path.c_str(), argv.data());
+    error.assign(errno, std::generic_category());
+    return failure(ErrorCode::kIo, "cannot run " + path.string() + ": " + error.message());
+}
 
 Environment& current_environment() {
     static Environment real;

@@ -10,9 +10,11 @@
 #include <initializer_list>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "shared/base/log.hpp"
 #include "shared/base/log_format.hpp"
+#include "shared/base/result.hpp"
 #include "shared/base/time.hpp"
 
 namespace holdfast {
@@ -65,6 +67,9 @@ public:
     [[nodiscard]] virtual std::function<void()> disk_writer(const Executor& executor, const std::function<void()>& write);
     // flock(2), for a lock that is held until the file is closed or the process ends.
     virtual int lock_file(int descriptor, int operation);
+    // Replaces the process with `program`, from the directory of the running one. `arguments` begin with the name that it is to
+    // see. This class returns only on failure; a simulation returns the program's exit code.
+    [[nodiscard]] virtual Result<int> exec(const std::string& program, std::vector<std::string> arguments);
 
     // Set before threads start.
     [[nodiscard]] LogLevel& log_level() { return log_level_; }

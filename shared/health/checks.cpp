@@ -7,14 +7,11 @@ namespace holdfast::health {
 
 namespace {
 
-using distributed::Obstacle;
-
 // scripts/manual/stops.py reads these rows, so they hold only literals.
 constexpr std::array kCheckRows{
     CheckRow{.id = Check::kBeaconNodes,
              .name = "beacon_nodes",
              .impact = Impact::kUnable,
-             .obstacle = Obstacle::kBeaconNodes,
              .passes = "a threshold of beacon nodes is synced and usable",
              .stop = Stop{"Too few beacon nodes", StopEnd::kCause,
                           "Fewer beacon nodes than the threshold are reachable, synced and on the right chain."}},
@@ -23,7 +20,6 @@ constexpr std::array kCheckRows{
              .impact = Impact::kUnable,
              .partial = Partial{Impact::kWarning, "only blocks lack a quorum"},
              .fails_health = true,
-             .obstacle = Obstacle::kProtectors,
              .passes = "a quorum is available; a rejoined protector counts once its wait has ended",
              .stop = Stop{"No quorum", StopEnd::kCause,
                           "Too few protectors are available: they are down, unreachable, out of disk space, damaged or "
@@ -31,7 +27,6 @@ constexpr std::array kCheckRows{
     CheckRow{.id = Check::kSigner,
              .name = "signer",
              .impact = Impact::kUnable,
-             .obstacle = Obstacle::kSigner,
              .passes = "keys are loaded",
              .stop = Stop{"No keys", StopEnd::kCause, "No key is loaded and enabled."}},
     CheckRow{
@@ -39,7 +34,6 @@ constexpr std::array kCheckRows{
         .name = "remote_signers",
         .impact = Impact::kUnable,
         .partial = Partial{Impact::kWarning, "only some keys lack a signer"},
-        .obstacle = Obstacle::kSigner,
         .passes = "every remote key has a working signer, no active key has vanished, and no usable signer reports a fault",
         .stop = Stop{"No remote signer", StopEnd::kCause, "No key has a working remote signer."}},
     CheckRow{.id = Check::kDuties,
@@ -47,7 +41,6 @@ constexpr std::array kCheckRows{
              .impact = Impact::kUnable,
              .partial = Partial{Impact::kImpaired, "only the next epoch's are unknown"},
              .needs_beacon_nodes = true,
-             .obstacle = Obstacle::kDuties,
              .passes = "this epoch's attester duties are known, and in its second half also the next epoch's",
              .stop = Stop{"Unknown duties", StopEnd::kCause, "No beacon node returns this epoch's attester duties."}},
     CheckRow{.id = Check::kDutyLoop,
@@ -59,7 +52,6 @@ constexpr std::array kCheckRows{
              .name = "forks",
              .impact = Impact::kUnable,
              .partial = Partial{Impact::kWarning, "the fork is still ahead"},
-             .obstacle = Obstacle::kFork,
              .passes = "all beacon nodes and this version of Holdfast support the upcoming forks",
              .stop = Stop{"Unknown fork", StopEnd::kOperator,
                           "The chain has reached a fork that this version or the beacon nodes do not support."}},
@@ -108,7 +100,6 @@ constexpr std::array kCheckRows{
              .impact = Impact::kWarning,
              .fails_health = true,
              .needs_beacon_nodes = true,
-             .obstacle = Obstacle::kChain,
              .passes = "the beacon nodes' head is at most 8 slots old"},
     CheckRow{.id = Check::kMissedAttestations,
              .name = "missed_attestations",
@@ -179,7 +170,6 @@ constexpr std::array kCheckRows{
              .name = "checkpoints",
              .impact = Impact::kSafetyStop,
              .fails_health = true,
-             .obstacle = Obstacle::kChain,
              .passes = "no instance has an open checkpoint dispute",
              .stop = Stop{"Checkpoint dispute", StopEnd::kCause,
                           "An instance's beacon nodes follow two live branches, and neither has a threshold of them."}},

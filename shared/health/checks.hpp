@@ -1,4 +1,4 @@
-// The table of health checks, and of the ways in which signing stops. Failover, DV readiness and the manual read it.
+// The table of health checks, and of the ways in which signing stops. Failover and the manual read it.
 // problems.hpp has what the operator is told about a failure. Pure.
 #pragma once
 
@@ -6,8 +6,6 @@
 #include <optional>
 #include <span>
 #include <string_view>
-
-#include "distributed/readiness.hpp"
 
 namespace holdfast::health {
 
@@ -94,12 +92,11 @@ struct CheckRow {
     std::string_view name;  // in JSON and metrics
     Impact impact;
     std::optional<Partial> partial{};
-    bool fails_health{false};        // it costs attestations, so /healthz fails even if no duty moves; not if partial
-    bool needs_beacon_nodes{false};  // it is not listed while `beacon_nodes` fails
-    std::optional<distributed::Obstacle> obstacle{};  // what a DV node tells its peers; not if partial
-    std::string_view passes;                          // follows "Passes when"
-    std::optional<Stop> stop{};                       // the one that a failure reports
-    std::optional<Stop> other_stop{};                 // a routine wait, or a stop of the other instance
+    bool fails_health{false};          // it costs attestations, so /healthz fails even if no duty moves; not if partial
+    bool needs_beacon_nodes{false};    // it is not listed while `beacon_nodes` fails
+    std::string_view passes;           // follows "Passes when"
+    std::optional<Stop> stop{};        // the one that a failure reports
+    std::optional<Stop> other_stop{};  // a routine wait, or a stop of the other instance
 };
 
 [[nodiscard]] std::span<const CheckRow> check_rows();

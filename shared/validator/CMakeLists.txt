@@ -13,5 +13,5 @@ holdfast_module(validator
         reports/preview_watch.cpp safety/signing_guard.cpp reports/engine_reports.cpp reports/last_duty.cpp validator_watch.cpp
         split/chain_reader.cpp split/hold_file.cpp split/hold_messages.cpp split/hold_rule.cpp split/split_watch.cpp
         split/stake_loss.cpp split/verified_head.cpp
-    LINKS health duties distributed_duties distributed protection signing beacon ethereum base PkgConfig::JSONCPP)
+    LINKS health duties protection signing beacon ethereum base PkgConfig::JSONCPP)
 target_link_libraries(holdfast_validator PRIVATE PkgConfig::SIMDJSON)

@@ -5,7 +5,6 @@
 #include <string_view>
 #include <utility>
 
-#include "distributed/node.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
@@ -21,8 +20,6 @@ constexpr Duration kTurn = std::chrono::milliseconds{500};
 constexpr Duration kStatusEvery = std::chrono::seconds{10};
 // For the heartbeat that says that we are off duty.
 constexpr Duration kLastBeat = std::chrono::milliseconds{100};
-// A joining node announces this early that it can lead, so that its peers know before the next slot. Longer than a turn.
-constexpr Duration kJoinNotice = std::chrono::milliseconds{700};
 
 }  // namespace
 
@@ -59,7 +56,7 @@ Task<void> Engine::run() {
     state_ = State::kRunning;
     running_since_ = clock_.steady();
     reports_->dependencies().on_turn();
-    if (options_.covalidator != nullptr) background_.spawn("DV consensus", options_.covalidator->run());
+    if (options_.peers != nullptr) background_.spawn("agreement", options_.peers->run());
     background_.spawn("events", follow_events());
     duties_->follow(background_);
     safety_->follow(background_, duties_->attester_duties().book());
@@ -93,11 +90,7 @@ Task<void> Engine::finish() {
     co_await duties_->join();
     const bool was_on_duty = last_on_duty_;
     stand_down();
-    if (options_.covalidator != nullptr) {
-        distributed::Readiness leaving;
-        leaving.add(distributed::Obstacle::kOffDuty);
-        options_.covalidator->set_readiness(leaving);
-    }
+    if (options_.peers != nullptr) options_.peers->on_stop();
     opening_.cancel();
     co_await opening_.join();
     co_await duties_->stop();
@@ -126,13 +119,7 @@ Task<void> Engine::loop_slots() {
 
 void Engine::turn() {
     reports_->dependencies().on_turn();
-    if (options_.covalidator != nullptr) {
-        distributed::Readiness readiness = reports_->readiness();
-        const WallTime now = clock_.now();
-        readiness.joining =
-            gate_open() && !options_.covalidator->participates() && slots_->slot_at(now + kJoinNotice) == slots_->slot_at(now);
-        options_.covalidator->set_readiness(readiness);
-    }
+    if (options_.peers != nullptr) options_.peers->on_turn(*this);
     if (hooks_.on_turn) hooks_.on_turn();
     const std::optional<protection::Tenure> higher = quorum_.fenced_by();
     if (higher && !said_fenced_ && gate_open_now()) {
@@ -147,10 +134,9 @@ void Engine::turn() {
 void Engine::begin_slot(Slot slot) {
     turns_.begun(slot);
     safety_->begin_slot(slot);
-    // What this node has said before this process ran, or went on duty, it doesn't know.
-    if (options_.covalidator != nullptr)
-        options_.covalidator->begin_slot(
-            slot, gate_open_now() && !fenced() && clock_.steady_at(slots_->start_of(slot)) >= running_since_);
+    if (options_.peers != nullptr)
+        options_.peers->begin_slot(slot,
+                                   gate_open_now() && !fenced() && clock_.steady_at(slots_->start_of(slot)) >= running_since_);
     watch_->begin_epoch(nodes_.spec().epoch_of(slot));
     count_votes(slot);
     if (gate_open()) safety_->inclusion().window().on_suspended(slot, validators_.held_back());
@@ -341,7 +327,7 @@ void Engine::make_duties() {
     duties_ = std::make_unique<EngineDuties>(
         parts(), quorum_, validators_, options_.proposers,
         EngineDutiesOptions{options_.attestation, options_.proposal, options_.call_timeout, hooks_.ask_who_aggregates,
-                            options_.covalidator, options_.fee_recipients_dir},
+                            options_.peers, options_.fee_recipients_dir},
         observers);
     duties_->attestation().catch_up().set_condition(
         [this](const beacon::AttesterDuty& duty) { return safety_->doppelganger().may_catch_up(duty); });
@@ -358,7 +344,7 @@ void Engine::make_duties() {
     reports_ = std::make_unique<EngineReports>(
         parts(), quorum_,
         EngineChecks::Parts{clock_, nodes_, *slots_, quorum_, door_, validators_, *duties_, hooks_.clock_trouble},
-        EngineReports::Sources{*safety_, *heads_, *watch_, options_.covalidator, [this] { return gate_open(); }, hooks_.signers,
+        EngineReports::Sources{*safety_, *heads_, *watch_, options_.peers, [this] { return gate_open(); }, hooks_.signers,
                                hooks_.unsignable_keys});
 }
 

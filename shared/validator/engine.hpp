@@ -35,10 +35,6 @@
 #include "shared/validator/validator_set.hpp"
 #include "shared/validator/validator_watch.hpp"
 
-namespace holdfast::distributed {
-class DistributedNode;
-}  // namespace holdfast::distributed
-
 namespace holdfast::validator {
 
 class SplitWatch;
@@ -52,7 +48,7 @@ struct EngineOptions {
     Duration read_records{std::chrono::seconds{5}};  // so long the start waits for what protectors know of our keys
     Duration call_timeout{std::chrono::seconds{10}};
     Duration retry{std::chrono::milliseconds{500}};
-    distributed::DistributedNode* covalidator{nullptr};  // in a cluster whose nodes have shares of our keys; else null
+    AgreementPeers* peers{nullptr};  // null if this instance decides alone
     // What the instance before has recorded in its last two slots is published once more, and of older slots as long as it is
     // no more than so many signatures: those were published long ago.
     std::size_t old_votes_max{2048};

@@ -3,10 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "distributed/duties/cluster_agreement.hpp"
-#include "distributed/node.hpp"
 #include "shared/base/log.hpp"
-#include "shared/ethereum/signing_root.hpp"
 
 namespace holdfast::validator {
 
@@ -75,44 +72,14 @@ Task<beacon::HeadEvent> request_dependent_roots(duties::DutyParts parts, Validat
     co_return head;
 }
 
-duties::DutyParts with_cluster(duties::DutyParts parts, distributed::ClusterAgreement* cluster) {
-    if (cluster == nullptr) return parts;
-    parts.agreement = cluster;
-    parts.policy = distributed::kClusterPolicy;
+duties::DutyParts with_agreement(duties::DutyParts parts, duties::Agreement* agreement) {
+    if (agreement == nullptr) return parts;
+    parts.agreement = agreement;
+    parts.policy = agreement->policy();
     return parts;
 }
 
 }  // namespace
-
-std::unique_ptr<distributed::ClusterAgreement> EngineDuties::make_cluster(const duties::DutyParts& parts,
-                                                                          const EngineDutiesOptions& options) {
-    if (options.node == nullptr) return nullptr;
-    distributed::ClusterAgreement::Hooks hooks;
-    hooks.attestation.known_blocks = [this](const ethereum::AttestationData& data) {
-        return distributed::KnownBlocks{
-            heads_.slot(data.beacon_block_root, parts_.nodes.fit_count(), parts_.nodes.threshold()).has_value(),
-            heads_.nodes_with(data.target.root) >= parts_.nodes.threshold()};
-    };
-    hooks.attestation.on_confirmed = [this](const ethereum::Checkpoint& target) { disputes_.on_agreement(target); };
-    hooks.attestation.attest_late = [this](const ethereum::AttestationData& data) {
-        return attestation_.catch_up().attest_late(data);
-    };
-    const distributed::KnownRecords& known = options.node->known_records();
-    hooks.attestation.is_slashable = [this, &known](const ethereum::AttestationData& data) {
-        const Root root =
-            ethereum::attestation_signing_root(data, parts_.domain_at(ethereum::kDomainBeaconAttester, data.target.epoch));
-        return known.is_slashable_for_all(attestation_.due_keys(data.slot), {data.source.epoch, data.target.epoch, root});
-    };
-    hooks.is_slashable_block = [this, &known](const PublicKey& key, const ethereum::BeaconBlockHeader& header) {
-        const Domain domain = parts_.domain_at(ethereum::kDomainBeaconProposer, parts_.epoch_of(header.slot));
-        return known.is_slashable(key,
-                                  {header.slot, ethereum::compute_signing_root(ethereum::ssz::hash_tree_root(header), domain)});
-    };
-    hooks.attestation.on_conflict = [this](bool conflict) { conflicting_slots_ = conflict ? conflicting_slots_ + 1 : 0; };
-    hooks.attestation_data = [this](Slot slot) { return attestation_.vote_of(slot); };
-    return std::make_unique<distributed::ClusterAgreement>(parts, options.node->consensus(), options.proposal,
-                                                           std::move(hooks));
-}
 
 duties::SyncOptions EngineDuties::sync_options() {
     duties::SyncOptions result;
@@ -152,8 +119,8 @@ duties::DutyOutlookOptions EngineDuties::outlook_options(const duties::DutyParts
 EngineDuties::EngineDuties(const duties::DutyParts& parts, protection::QuorumClient& quorum, const ValidatorSet& validators,
                            const duties::ProposerSettings& settings, const EngineDutiesOptions& options,
                            const EngineDutiesObservers& observers)
-    : cluster_{make_cluster(parts, options)},
-      parts_{with_cluster(parts, cluster_.get())},
+    : agreement_{options.peers != nullptr ? options.peers->make_agreement(*this, parts, options.proposal) : nullptr},
+      parts_{with_agreement(parts, agreement_.get())},
       validators_{validators},
       attester_duties_{parts_, active(validators), duty_options<duties::AttesterDutiesOptions>(parts, options)},
       outlook_{parts_, active(validators), outlook_options(parts, options, settings)},
@@ -255,7 +222,7 @@ void EngineDuties::on_event(const beacon::NodeEventAt& at) {
     const bool valid_head = head != nullptr && !head->execution_optimistic && parts_.nodes.fit(at.node);
     if (valid_head) heads_.add(at.node, head->block, head->slot);  // first: a peer's proposal may be waiting for it
     attestation_.on_event(at);
-    if (cluster_ && head != nullptr) cluster_->on_head(head->slot);
+    if (head != nullptr) parts_.agreement->on_head(head->slot);
     sync_.on_event(at);
     payload_attestation_.on_event(at);
     if (valid_head) on_head(at.node, *head);
@@ -364,7 +331,7 @@ std::vector<EngineDuties::SlotTask> EngineDuties::tasks_of(Slot slot) {
     add("block", proposal_.perform(slot));
     add("attestations", attestation_.perform(slot));
     // One node of a distributed validator cannot sign alone.
-    if (!cluster_) add("payload recovery", payload_recovery_.perform(slot));
+    if (!agreement_) add("payload recovery", payload_recovery_.perform(slot));
     add("sync committee messages", sync_.perform(slot));
     add("aggregates", aggregation_.perform(slot));
     add("payload attestations", payload_attestation_.perform(slot));
@@ -383,7 +350,7 @@ void EngineDuties::begin_no_more() {
 Task<void> EngineDuties::join() { return attestation_.catch_up().join(); }
 
 Task<void> EngineDuties::stop() {
-    if (cluster_) co_await cluster_->stop();
+    if (agreement_) co_await agreement_->stop();
     co_await attestation_.stop();
     co_await sync_.stop();
     co_await aggregation_.stop();

@@ -22,15 +22,11 @@
 #include "shared/duties/ptc/payload_duties.hpp"
 #include "shared/duties/sync_committee/sync_committee_duty.hpp"
 #include "shared/duties/sync_committee/sync_duties.hpp"
+#include "shared/validator/agreement_peers.hpp"
 #include "shared/validator/duty_cache.hpp"
 #include "shared/validator/known_heads.hpp"
 #include "shared/validator/upcoming.hpp"
 #include "shared/validator/validator_set.hpp"
-
-namespace holdfast::distributed {
-class ClusterAgreement;
-class DistributedNode;
-}  // namespace holdfast::distributed
 
 namespace holdfast::validator {
 
@@ -39,7 +35,7 @@ struct EngineDutiesOptions {
     duties::ProposalOptions proposal;
     Duration call_timeout{std::chrono::seconds{10}};
     duties::SelectionProofs::AskOther ask_who_aggregates{};  // the instance on duty; empty: there is none to ask
-    distributed::DistributedNode* node{nullptr};             // of a distributed validator; else null
+    AgreementPeers* peers{nullptr};                          // null if this instance decides alone
     std::string fee_recipients_dir{};                        // see duties::FeeRecipientStore
 };
 
@@ -103,13 +99,13 @@ public:
     [[nodiscard]] duties::AggregatorList aggregators(Epoch epoch) const { return proofs_.aggregators(epoch); }
     // A sentence for each kind of duty that is not known for this epoch, in the words of the beacon nodes.
     [[nodiscard]] std::vector<std::string> not_known() const;
-    // Of a DV node. One such slot may be due to an epoch's late first block.
-    [[nodiscard]] bool conflicts_with_peers() const { return conflicting_slots_ >= 2; }
     [[nodiscard]] bool in_haste() const { return attestation_.publisher().in_haste(); }
     [[nodiscard]] duties::AttestationDuty& attestation() { return attestation_; }
     [[nodiscard]] const duties::AttestationDuty& attestation() const { return attestation_; }
     [[nodiscard]] const duties::AttesterDutiesService& attester_duties() const { return attester_duties_; }
     [[nodiscard]] const duties::SyncMembers& sync_members() const { return sync_duties_.members(); }
+    [[nodiscard]] const KnownHeads& heads() const { return heads_; }
+    [[nodiscard]] duties::DisputeWatch& disputes() { return disputes_; }
     [[nodiscard]] const duties::DisputeWatch& disputes() const { return disputes_; }
     [[nodiscard]] const duties::ProposalDuty& proposal() const { return proposal_; }
     [[nodiscard]] const duties::DutyOutlook& outlook() const { return outlook_; }
@@ -118,13 +114,12 @@ public:
     [[nodiscard]] const duties::PreparationSender& notices() const { return notices_; }
 
 private:
-    std::unique_ptr<distributed::ClusterAgreement> cluster_;  // null unless the validators are distributed
+    std::unique_ptr<duties::Agreement> agreement_;  // null without peers
     duties::DutyParts parts_;
     const ValidatorSet& validators_;
     duties::AttesterDutiesService attester_duties_;
     duties::DutyOutlook outlook_;
     duties::DutyCrossCheck cross_check_;
-    std::size_t conflicting_slots_{0};
     KnownHeads heads_;
     duties::ExternalBuilders builders_;
     duties::ProposalDuty proposal_;
@@ -141,8 +136,6 @@ private:
     duties::PreparationSender notices_;
     duties::ProposerPreparation preparation_;
 
-    [[nodiscard]] std::unique_ptr<distributed::ClusterAgreement> make_cluster(const duties::DutyParts& parts,
-                                                                              const EngineDutiesOptions& options);
     [[nodiscard]] duties::SyncOptions sync_options();
     [[nodiscard]] duties::AttestationOptions attestation_options(duties::AttestationOptions options);
     [[nodiscard]] duties::DutyOutlookOptions outlook_options(const duties::DutyParts& parts, const EngineDutiesOptions& options,

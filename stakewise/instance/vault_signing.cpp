@@ -5,8 +5,9 @@
 
 #include "shared/base/log.hpp"
 #include "shared/net/url.hpp"
+#include "stakewise/instance/vault_options.hpp"
 
-namespace holdfast::instance {
+namespace holdfast::stakewise {
 
 namespace {
 
@@ -16,19 +17,19 @@ constexpr Duration kRelayerPause = std::chrono::seconds{1};
 
 Task<Result<void>> VaultSigning::open(signing::SigningDoor& signer, beacon::BeaconNodes& nodes) {
     spec_ = nodes.spec();
-    const Result<stakewise::Network> network = stakewise::network_of(*spec_, nodes.genesis());
+    const Result<Network> network = network_of(*spec_, nodes.genesis());
     if (!network) co_return network.error();
     network_ = network.value();
-    using Validators = std::vector<stakewise::KnownValidator>;
+    using Validators = std::vector<KnownValidator>;
     // Verifying the lock takes a few milliseconds per validator.
     auto work = [this, lock = vault_lock(settings_)] {
-        return std::make_unique<Result<Validators>>(stakewise::read_clusters({lock}, network_));
+        return std::make_unique<Result<Validators>>(read_clusters({lock}, network_));
     };
     std::unique_ptr<Result<Validators>> read = co_await workers_.run(std::move(work));
     if (!*read) co_return with_context("stakewise-lock", read->error());
     validators_ = std::move(*read).value();
     std::vector<std::string> notes;
-    shares_ = stakewise::find_own(validators_, signer.keys(), notes);
+    shares_ = find_own(validators_, signer.keys(), notes);
     if (shares_.empty()) {
         co_return failure(ErrorCode::kInvalidArgument,
                           "stakewise-lock: none of the loaded keys is a share of a validator in " + vault_lock(settings_));
@@ -38,14 +39,13 @@ Task<Result<void>> VaultSigning::open(signing::SigningDoor& signer, beacon::Beac
     options.tls.ca_file = settings_.stakewise_relayer_ca;
     http_ = net::make_http_client(executor_, clock_, std::move(options));
     // Duties may use a syncing node when there is no better one. An exit must not, so the nodes are judged separately.
-    std::vector<stakewise::BeaconAddress> addresses;
-    for (const validator_api::UpstreamNode& node : clients_.node_endpoints(settings_))
+    std::vector<BeaconAddress> addresses;
+    for (const instance::NodeEndpoint& node : clients_.node_endpoints(settings_))
         addresses.push_back({node.http, node.url, node.headers});
-    deposits_ = std::make_unique<stakewise::DepositLookup>(addresses, clock_, workers_, network_);
+    deposits_ = std::make_unique<DepositLookup>(addresses, clock_, workers_, network_);
     for (const std::string& url : settings_.stakewise_relayers) {
-        const stakewise::RelayerTask::Dependencies parts{clock_,  *http_,          signer,        network_,
-                                                         shares_, deposits_.get(), kRelayerPause, false};
-        relayers_.push_back(std::make_unique<stakewise::RelayerTask>(url, parts));
+        const RelayerTask::Dependencies parts{clock_, *http_, signer, network_, shares_, deposits_.get(), kRelayerPause, false};
+        relayers_.push_back(std::make_unique<RelayerTask>(url, parts));
     }
     co_return success();
 }
@@ -63,7 +63,7 @@ Task<void> VaultSigning::begin(signing::SigningDoor& signer, beacon::BeaconNodes
     for (const auto& relayer : relayers_) background.spawn("vault relayer", relayer->run());
 }
 
-Task<bool> VaultSigning::check(signing::SigningDoor& signer, beacon::BeaconNodes& nodes, CheckReport& out) {
+Task<bool> VaultSigning::check(signing::SigningDoor& signer, beacon::BeaconNodes& nodes, instance::CheckReport& out) {
     if (settings_.stakewise_relayers.empty()) co_return true;
     const Result<void> opened = co_await open(signer, nodes);
     if (!opened) {
@@ -71,12 +71,12 @@ Task<bool> VaultSigning::check(signing::SigningDoor& signer, beacon::BeaconNodes
         co_return false;
     }
     std::set<PublicKey> keys{shares_.front().validator->key};
-    const Result<stakewise::KeyStates> states = co_await deposits_->find(std::move(keys));
+    const Result<KeyStates> states = co_await deposits_->find(std::move(keys));
     if (!states) out.fail("cannot check the vault's keys for deposits: " + states.error().message);
     bool all = states.has_value();
     for (const auto& relayer : relayers_) {
         const Result<void> reachable = co_await relayer->check();
-        out.add(reachable ? CheckReport::Grade::kOk : CheckReport::Grade::kFailed,
+        out.add(reachable ? instance::CheckReport::Grade::kOk : instance::CheckReport::Grade::kFailed,
                 "relayer " + relayer->report().url + ": " + (reachable ? "reachable" : reachable.error().message));
         all = all && reachable;
     }
@@ -87,10 +87,10 @@ void VaultSigning::write_metrics(Metrics& metrics) const {
     for (const auto& relayer : relayers_) stakewise::write_metrics(metrics, relayer->report(), clock_.now());
     if (!relayers_.empty()) return;
     for (const std::string& url : settings_.stakewise_relayers) {
-        stakewise::RelayerReport unresponsive;
+        RelayerReport unresponsive;
         unresponsive.url = net::redact(url);
         stakewise::write_metrics(metrics, unresponsive, clock_.now());
     }
 }
 
-}  // namespace holdfast::instance
+}  // namespace holdfast::stakewise

@@ -12,7 +12,9 @@ holdfast_test(distributed_test
         reshare/stop_receipt_test.cpp operations/combination_test.cpp operations/operation_files_test.cpp
         operations/registration_store_test.cpp operations/test_signatures_test.cpp duties/shared_block_test.cpp
         partial_signatures/known_records_test.cpp p2p/registration_exchange_test.cpp
+        validator_api/client_api_test.cpp validator_api/delegating_signer_test.cpp validator_api/returned_block_test.cpp
     LINKS distributed_testing distributed_duties beacon_testing PkgConfig::JSONCPP distributed net
-        distributed_operations
+        distributed_operations distributed_instance
     LABELS unit distributed
     TIMEOUT 480)
+holdfast_python_test(distributed_program MODULE program_test LABELS process distributed)

@@ -2,25 +2,43 @@
 import functools
 import re
 
-# A directory may use only those listed before it (docs/develop/architecture.md).
+# The pair, from the bottom up (docs/develop/architecture.md). A folder may use only those listed before it, and so no product.
+INSTANCE = [f"instance/{layer}" for layer in ("process", "notify", "config", "nodes", "alarms", "keymanager", "signing", "failover",
+                                              "registry", "earnings", "validators", "monitoring", "program")]
 FOLDERS = ["shared/base", "shared/storage", "shared/net", "shared/page", "shared/ethereum", "shared/beacon", "shared/signing",
-           "shared/protection", "shared/duties", "distributed", "stakewise/common", "shared/health", "shared/validator",
-           "healthcheck", "instance"]
-# Programs never use each other, and of the folders those up to this one.
-PROGRAMS = {"primary": "instance", "secondary": "instance", "protector": "shared/protection", "cli": "healthcheck",
-            "signer": "healthcheck", "simulator": "shared/ethereum",
-            "stakewise/relayer": "stakewise/common", "stakewise/sidecar": "stakewise/common"}
+           "shared/protection", "shared/duties", "shared/health", "shared/validator", "healthcheck", *INSTANCE]
+# The other folders and files: the last of FOLDERS that each may use, and then the others of this table. The first match counts.
+PRODUCTS = {
+    "primary": ["instance/program"],
+    "secondary": ["instance/program"],
+    "protector": ["shared/protection"],
+    "signer": ["healthcheck"],
+    "simulator": ["shared/ethereum"],
+    "distributed/main.cpp": ["instance/program", "primary", "secondary", "distributed/instance", "stakewise/instance"],
+    "distributed/instance": ["instance/program", "distributed", "distributed/validator_api"],
+    "distributed/validator_api": ["instance/nodes", "distributed"],
+    "distributed": ["shared/duties"],
+    "stakewise/instance": ["instance/program", "distributed", "distributed/instance", "stakewise/common"],
+    "stakewise/relayer": ["shared/duties", "distributed", "stakewise/common"],
+    "stakewise/sidecar": ["shared/duties", "distributed", "stakewise/common"],
+    "stakewise/common": ["shared/duties", "distributed"],
+    "cli": ["healthcheck"],
+}
+# The commands of the two products, and the two others that read a cluster lock.
 # `holdfast run` accepts the primary's options, and reaches the beacon nodes as the primary will. `setup grow` checks the
 # failover times that the secondary will inherit. `set` changes the beacon nodes of a stopped instance by its rules.
 # Both test alarms with the instance's messages.
-EXCEPTIONS = {"cli/run/": {"instance/config/options.hpp", "instance/config/settings.hpp", "instance/nodes/node_clients.hpp"},
-              "cli/setup/": {"instance/config/options.hpp", "instance/config/node_list.hpp"},
-              "cli/setup/alarms/": {"instance/alarms/alarm_values.hpp"}}
+EXCEPTIONS = {"cli/distributed/": ("distributed/", "stakewise/common/"),
+              "cli/stakewise/": ("distributed/", "stakewise/common/"),
+              "cli/exits/exit_command.cpp": ("distributed/operations/",),
+              "cli/keys/keys_list.cpp": ("distributed/operations/", "distributed/duties/cluster_validators.hpp"),
+              "cli/run/": ("instance/config/options.hpp", "instance/config/settings.hpp", "instance/nodes/node_clients.hpp"),
+              "cli/setup/": ("instance/config/options.hpp", "instance/config/node_list.hpp"),
+              "cli/setup/alarms/": ("instance/alarms/alarm_values.hpp",)}
 # Directions within a folder: the files that match the first pattern include no header that matches the second.
 SUBFOLDERS = [
     (r"shared/duties/[^/]+$", r"shared/duties/[^/]+/"),
     (r"cli/(?!main\.cpp$)[^/]+$", r"cli/[^/]+/"),  # main.cpp lists the commands of all groups
-    (r"instance/config/", r"instance/(failover|signing|distributed|monitoring)/"),
 ]
 
 SOURCE = (".cpp", ".hpp")
@@ -44,7 +62,8 @@ BANNED = [
     (r"\bkUnauditedTable\b", r"^shared/signing/(arithmetic|prepared_message)\.hpp$|^tests/|^bench/", "pass the operator's option to arithmetic_for"),
     (r"\brule_filter\b", r"^shared/base/rule_switch\.hpp$|^tests/", "call in_force: only tests switch a rule off"),
     # FOLDERS forbids the includes; this forbids forward declarations too.
-    (r"\bholdfast::distributed\b|\bdistributed::", r"^(?!shared/duties/)", "add what is needed to duties::Agreement"),
+    (r"\bholdfast::(distributed|stakewise|validator_api)\b|\b(distributed|stakewise|validator_api)::",
+     r"^(distributed|stakewise|cli|tests|bench)/", "add what is needed to duties::Agreement or the signer interface"),
     # The temporary is destroyed before the first iteration, so the loop may silently do nothing.
     (r"\bfor \([^;]* : [^;{]*(?<!\.value\()\)\[[^\]]*\]\)", r"^$", "name the result of the call before looping over its element"),
 ]
@@ -63,25 +82,25 @@ LINE_MAX = 128
 
 
 def folder_of(path):
-    return next((folder for folder in [*FOLDERS, *PROGRAMS] if path.startswith(folder + "/")), None)
+    return next((folder for folder in [*FOLDERS, *PRODUCTS] if f"{path}/".startswith(f"{folder}/")), None)
 
 
 def may_use(mine, other):
-    if mine == other:
-        return True
-    last = PROGRAMS.get(mine, mine)
-    return other in FOLDERS and FOLDERS.index(other) <= FOLDERS.index(last)
+    last, *products = PRODUCTS.get(mine, [mine])
+    return other in [mine, *products, *FOLDERS[:FOLDERS.index(last) + 1]]
 
 
 def includes(path, text):
     """Nothing uses what stands behind it, or another program; what is shipped uses no test."""
     mine = folder_of(path)
+    if not mine and not path.startswith(("tests/", "bench/")):
+        yield 1, "this file is in no layer: see FOLDERS and PRODUCTS in tests/tidy/rules.py"
     for number, line in enumerate(text.splitlines(), 1):
         found = re.match(r'#include "([^"]+)"', line)
-        if found and any(path.startswith(folder) and found[1] in headers for folder, headers in EXCEPTIONS.items()):
+        if found and any(path.startswith(folder) and found[1].startswith(headers) for folder, headers in EXCEPTIONS.items()):
             continue
         if mine and found and not may_use(mine, folder_of(found[1])):
-            yield number, f"{mine} may not use {found[1]}: see FOLDERS and PROGRAMS in tests/tidy/rules.py"
+            yield number, f"{mine} may not use {found[1]}: see FOLDERS and PRODUCTS in tests/tidy/rules.py"
 
 
 def subfolder_includes(path, text):

@@ -13,16 +13,16 @@ class RulesTest(unittest.TestCase):
         self.expect("shared/beacon/a.hpp", '#include "shared/net/b.hpp"\n', 0)
         self.expect("shared/base/a.hpp", '#include "protector/b.hpp"\n', 1)
         self.expect("healthcheck/a.hpp", '#include "instance/b.hpp"\n#include "protector/b.hpp"\n', 2)
-        self.expect("instance/a.hpp", '#include "primary/b.hpp"\n#include "tests/b.hpp"\n', 2)
-        self.expect("instance/a.hpp", '#include "healthcheck/b.hpp"\n#include "shared/validator/b.hpp"\n', 0)
+        self.expect("instance/program/a.hpp", '#include "primary/b.hpp"\n#include "tests/b.hpp"\n', 2)
+        self.expect("instance/program/a.hpp", '#include "healthcheck/b.hpp"\n#include "shared/validator/b.hpp"\n', 0)
         self.expect("tests/instance/a.cpp", '#include "primary/b.hpp"\n#include "tests/b.hpp"\n', 0)
 
     def test_programs_use_each_other(self):
         self.expect("primary/a.cpp", '#include "protector/store.hpp"\n', 1)
-        self.expect("primary/a.cpp", '#include "primary/b.hpp"\n#include "instance/b.hpp"\n', 0)
+        self.expect("primary/a.cpp", '#include "primary/b.hpp"\n#include "instance/program/b.hpp"\n', 0)
 
     def test_programs_use_no_more_than_they_need(self):
-        self.expect("protector/a.cpp", '#include "instance/b.hpp"\n#include "shared/validator/b.hpp"\n', 2)
+        self.expect("protector/a.cpp", '#include "instance/program/b.hpp"\n#include "shared/validator/b.hpp"\n', 2)
         self.expect("protector/a.cpp", '#include "shared/protection/b.hpp"\n', 0)
         self.expect("cli/a.cpp", '#include "instance/b.hpp"\n', 1)
         self.expect("cli/a.cpp", '#include "instance/config/options.hpp"\n', 1)
@@ -38,11 +38,30 @@ class RulesTest(unittest.TestCase):
         self.expect("cli/main.cpp", '#include "cli/cluster/b.hpp"\n', 0)
         self.expect("cli/setup/a.cpp", '#include "cli/cluster/b.hpp"\n', 0)
 
-    def test_configuration_does_not_use_what_it_configures(self):
-        for folder in ("failover", "signing", "distributed", "monitoring"):
-            self.expect("instance/config/a.cpp", f'#include "instance/{folder}/b.hpp"\n', 1)
-            self.expect(f"instance/{folder}/a.cpp", '#include "instance/config/b.hpp"\n', 0)
+    def test_the_instance_has_layers(self):
+        for lower, upper in (("config", "signing"), ("notify", "monitoring"), ("failover", "monitoring"), ("monitoring", "program")):
+            self.expect(f"instance/{lower}/a.cpp", f'#include "instance/{upper}/b.hpp"\n', 1)
+            self.expect(f"instance/{upper}/a.cpp", f'#include "instance/{lower}/b.hpp"\n', 0)
         self.expect("instance/config/a.cpp", '#include "shared/signing/b.hpp"\n', 0)
+
+    def test_every_source_is_in_a_layer(self):
+        for path in ("instance/a.cpp", "instance/new/a.cpp", "shared/new/a.cpp", "stakewise/a.cpp", "extras/a.cpp"):
+            self.expect(path, "", 1)
+
+    def test_the_pair_knows_no_other_product(self):
+        for path in ("shared/health/a.cpp", "shared/validator/a.cpp", "healthcheck/a.cpp", "instance/program/a.cpp", "primary/a.cpp"):
+            for product in ("distributed", "distributed/instance", "stakewise/common", "signer", "simulator"):
+                self.expect(path, f'#include "{product}/b.hpp"\n', 1)
+            self.expect(path, "namespace holdfast::distributed { class Node; }\n", 1)
+            self.expect(path, "stakewise::Vault* vault;\n", 1)
+
+    def test_only_a_products_own_part_of_the_instance_uses_the_instance(self):
+        self.expect("distributed/instance/a.cpp", '#include "instance/program/b.hpp"\n#include "distributed/qbft/b.hpp"\n', 0)
+        self.expect("distributed/qbft/a.cpp", '#include "instance/program/b.hpp"\n#include "distributed/instance/b.hpp"\n', 2)
+        self.expect("distributed/instance/a.cpp", '#include "stakewise/common/b.hpp"\n', 1)
+        self.expect("stakewise/sidecar/a.cpp", '#include "stakewise/relayer/b.hpp"\n#include "distributed/lock/b.hpp"\n', 1)
+        self.expect("cli/setup/a.cpp", '#include "distributed/lock/b.hpp"\n', 1)
+        self.expect("cli/distributed/a.cpp", '#include "distributed/lock/b.hpp"\n', 0)
 
     def test_clock_sleep_and_chance(self):
         self.expect("shared/net/a.cpp", "auto t = std::chrono::steady_clock::now();\n", 1)
@@ -60,8 +79,8 @@ class RulesTest(unittest.TestCase):
 
     def test_protector_routes(self):
         self.expect("cli/a.cpp", 'get("/v1/status");\n', 1)
-        self.expect("instance/a.cpp", 'get(url + "/v1/records?pubkey=" + key);\n', 1)
-        self.expect("instance/a.cpp", 'get("/v1/presence", "/eth/v1/validators");\n', 0)
+        self.expect("instance/program/a.cpp", 'get(url + "/v1/records?pubkey=" + key);\n', 1)
+        self.expect("instance/program/a.cpp", 'get("/v1/presence", "/eth/v1/validators");\n', 0)
         self.expect("shared/protection/a.cpp", 'get("/v1/status");\n', 0)
 
     def test_url_searches(self) -> None:

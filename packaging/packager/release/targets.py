@@ -13,8 +13,8 @@ from .. import ProcessError
 
 # Everything is built against this Debian release.
 SUITE = "bookworm"
-PROGRAMS = ["holdfast", "holdfast-primary", "holdfast-secondary", "holdfast-protector", "holdfast-signer", "holdfast-relayer",
-            "holdfast-sidecar", "holdfast-sim"]
+PROGRAMS = ["holdfast", "holdfast-primary", "holdfast-secondary", "holdfast-dv-node", "holdfast-protector", "holdfast-signer",
+            "holdfast-relayer", "holdfast-sidecar", "holdfast-sim"]
 
 
 @dataclasses.dataclass(frozen=True)

@@ -13,6 +13,7 @@
 
 #include "shared/base/task_group.hpp"
 #include "shared/duties/attestation/consensus_run.hpp"
+#include "shared/duties/duty_parts.hpp"
 #include "shared/duties/duty_report.hpp"
 #include "shared/duties/proposal/block_choice.hpp"
 
@@ -76,6 +77,13 @@ public:
     virtual Task<bool> block_contents(Proposal& proposal, WaitForInclusion wait_for_inclusion);
     // Fails if the payload envelope of `proposal.best` must not be signed.
     [[nodiscard]] virtual Result<void> check_payload(const Proposal& proposal) const;
+
+    // How the duties must behave with this agreement.
+    [[nodiscard]] virtual DutyPolicy policy() const { return {}; }
+    // Called after the attestation duty has seen a head event.
+    virtual void on_head(Slot /*slot*/) {}
+    // Called before the duties stop.
+    virtual Task<void> stop() { co_return; }
 };
 
 }  // namespace holdfast::duties

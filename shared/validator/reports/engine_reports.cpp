@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "distributed/node.hpp"
 #include "shared/health/problems.hpp"
 #include "shared/validator/reports/checkpoint_check.hpp"
 
@@ -13,16 +12,6 @@ namespace {
 
 constexpr std::size_t kRecentMax = 64;
 constexpr std::uint64_t kRefusalShownEpochs = 3;
-
-distributed::Readiness readiness_of(const std::vector<HealthCheck>& checks) {
-    distributed::Readiness readiness;
-    for (const HealthCheck& check : checks) {
-        if (check.ok || check.extent == Extent::kPartial) continue;
-        if (const auto obstacle = health::row_of(check.id).obstacle) readiness.add(*obstacle);
-        if (check.impact() == health::Impact::kLosesDuties || check.id == Check::kProposals) readiness.duties_failing = true;
-    }
-    return readiness;
-}
 
 health::ProblemCode problem_of(duties::PreparationFault fault) {
     switch (fault) {
@@ -109,30 +98,11 @@ HealthCheck EngineReports::check_preparation() const {
         .id = Check::kPreparation, .detail = problems.front().detail + others, .problem = problem_of(problems.front().fault)};
 }
 
-// The other instance of this node would see the same nodes.
-HealthCheck EngineReports::check_cluster(std::optional<WallTime> own_wait) const {
-    const distributed::DistributedNode::Availability now = sources_.node->availability();
-    if (now.stopped) {
-        return {Check::kClusterNodes, false,
-                "this node's key shares are permanently stopped or all halted; start it with the directory of the new"
-                " DV cluster"};
-    }
-    std::string text = std::to_string(now.signers()) + " of " + std::to_string(now.nodes) + " nodes can sign, " +
-                       std::to_string(now.needed) + " are needed";
-    for (const auto* nodes : {&now.unavailable, &now.dependent}) {
-        for (const auto& [node, why] : *nodes) text.append("; node ").append(std::to_string(node)).append(": ").append(why);
-    }
-    HealthCheck check{Check::kClusterNodes, now.signers() >= now.needed, text};
-    // Nodes that start together wait together.
-    if (!check.ok && now.signers() + now.waiting >= now.needed) check.planned_until = own_wait;
-    return check;
-}
-
 // A standby requests no blocks, so it cannot see a repair. An instance that took over for the block, and was refused too, shows
 // that the fault is not the standby's alone.
 std::optional<HealthCheck> EngineReports::check_refused_block() const {
     const std::optional<duties::RefusedBlock>& refused = parts_.duties.proposal().refused();
-    if (!refused || refused->slot <= last_node_fault_ || sources_.node != nullptr) return std::nullopt;
+    if (!refused || refused->slot <= last_node_fault_ || sources_.peers != nullptr) return std::nullopt;
     const bool is_recent = current_epoch() <= parts_.nodes.spec().epoch_of(refused->slot) + kRefusalShownEpochs;
     if (!is_recent || last_slot_off_duty_ < refused->slot) return std::nullopt;
     return HealthCheck{.id = Check::kProposals,
@@ -174,8 +144,8 @@ std::vector<HealthCheck> EngineReports::checks() const {
     all.push_back(sources_.watch.check());
     all.push_back(check_checkpoints(parts_.duties.disputes()));
     all.push_back(sources_.safety.halts().check(parts_.validators.active_on_chain()));
-    if (sources_.node != nullptr)
-        all.push_back(check_cluster(std::ranges::max(all, {}, &HealthCheck::planned_until).planned_until));
+    if (sources_.peers != nullptr)
+        all.push_back(sources_.peers->check(std::ranges::max(all, {}, &HealthCheck::planned_until).planned_until));
     std::optional<HealthCheck> signers = sources_.signers ? sources_.signers() : std::nullopt;
     if (signers) all.push_back(std::move(*signers));
     return all;
@@ -197,7 +167,7 @@ Progress EngineReports::progress() const {
     const std::optional<duties::RefusedBlock>& refused = parts_.duties.proposal().refused();
     // The other nodes of a distributed validator supply the block.
     progress.block_refused =
-        refused && refused->slot == slot && parts_.duties.proposal().due_at(slot) && sources_.node == nullptr;
+        refused && refused->slot == slot && parts_.duties.proposal().due_at(slot) && sources_.peers == nullptr;
     progress.execution_suspected = checks_.needs_node_with(beacon::ExecutionFault::kSuspected);
     if (!sources_.on_duty()) return progress;
     const OutcomeWindow& window = sources_.safety.inclusion().window();
@@ -220,15 +190,8 @@ void EngineReports::on_clock_set_back(Slot now) {
     outcomes_ = OutcomeChecks{parts_.nodes.spec().slots_per_epoch()};
 }
 
-distributed::Readiness EngineReports::readiness() const {
-    distributed::Readiness readiness = readiness_of(checks());
-    const ExpectedRefusals expected = preview_.expected();
-    if (expected.lasting() || expected.wait_until) readiness.add(distributed::Obstacle::kRecords);
-    if (parts_.duties.conflicts_with_peers() || sources_.heads.lags()) readiness.add(distributed::Obstacle::kChain);
-    if (!sources_.on_duty()) readiness.add(distributed::Obstacle::kOffDuty);
-    const bool lacks_signers = std::ranges::any_of(unsignable_keys(), [this](const PublicKey& key) { return has_duties(key); });
-    if (lacks_signers && !readiness.has(distributed::Obstacle::kSigner)) readiness.add(distributed::Obstacle::kMissingShares);
-    return readiness;
+bool EngineReports::lacks_signers() const {
+    return std::ranges::any_of(unsignable_keys(), [this](const PublicKey& key) { return has_duties(key); });
 }
 
 }  // namespace holdfast::validator

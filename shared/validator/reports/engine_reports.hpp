@@ -1,4 +1,4 @@
-// What an engine reports of itself: health checks, progress, DV readiness and the recent duties. It signs and permits nothing.
+// What an engine reports of itself: health checks, progress and the recent duties. It signs and permits nothing.
 #pragma once
 
 #include <deque>
@@ -22,7 +22,7 @@ public:
         EngineSafety& safety;
         RecentHeads& heads;
         const ValidatorWatch& watch;
-        const distributed::DistributedNode* node;  // null unless the validators are distributed
+        const AgreementPeers* peers;  // null if this instance decides alone
         std::function<bool()> on_duty;
         // As in EngineHooks.
         std::function<std::optional<HealthCheck>()> signers;
@@ -41,7 +41,9 @@ public:
     // For the comparison with the other instance.
     [[nodiscard]] Progress progress() const;
     [[nodiscard]] bool has_duties(const PublicKey& key) const { return duty_keys_.contains(key); }
-    [[nodiscard]] distributed::Readiness readiness() const;
+    // Whether a key with duties has no signer.
+    [[nodiscard]] bool lacks_signers() const;
+    [[nodiscard]] const RecentHeads& heads() const { return sources_.heads; }
     [[nodiscard]] ExpectedRefusals expected_refusals() const { return preview_.expected(); }
     // Of the last slots with duties, newest first, at most 64.
     [[nodiscard]] const std::deque<duties::SlotReport>& recent() const { return recent_; }
@@ -75,7 +77,6 @@ private:
     void remember(const duties::SlotReport& report);
     [[nodiscard]] std::optional<HealthCheck> check_refused_block() const;
     [[nodiscard]] HealthCheck check_preparation() const;
-    [[nodiscard]] HealthCheck check_cluster(std::optional<WallTime> own_wait) const;
     [[nodiscard]] Epoch current_epoch() const { return parts_.nodes.spec().epoch_of(parts_.slots.slot_at(parts_.clock.now())); }
 };
 

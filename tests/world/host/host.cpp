@@ -63,6 +63,7 @@ Result<void> Host::start(const Json::Value& command) {
     const MainFunction shipped = shipped_main(options.name);
     const MainFunction main_function = shipped != nullptr ? shipped : mock_main(options.name);
     if (main_function == nullptr) return failure(ErrorCode::kInvalidArgument, options.name + " cannot run in virtual time");
+    options.find_program = shipped_main;
     options.arguments = strings_of(command["argv"]);
     options.variables = strings_of(command["variables"]);
     options.directory = command["directory"].asString();

@@ -70,6 +70,7 @@ void Service::launch() {
     options.arguments.insert(options.arguments.end(), once_.begin(), once_.end());
     options.on_output = options.on_error = [this](std::string_view text) { on_output(text); };
     options.on_exit = [this](int code) { on_exit(code); };
+    options.find_program = shipped_main;
     const MainFunction main_function = shipped_main(options.arguments.front());
     process_ = &world_.system.start(machine_, std::move(options), main_function);
     may_start_ = stopping_ = frozen_ = false;

@@ -7,6 +7,6 @@ target_link_options(holdfast_world_os INTERFACE LINKER:--wrap=${remove_symbol} L
     LINKER:--wrap=_Exit)
 holdfast_module(world_programs
     SOURCES programs.cpp
-    LINKS world_os cli_commands cli primary secondary protector signer relayer sidecar
+    LINKS world_os cli_commands cli primary secondary stakewise_instance protector signer relayer sidecar
           sim)
 holdfast_test(world_os_test SOURCES os_test.cpp LINKS world_os LABELS unit simulation)

@@ -78,6 +78,14 @@ struct DiskWriter : std::enable_shared_from_this<DiskWriter> {
     }
 };
 
+int call_main(MainFunction main_function, std::vector<std::string>& arguments) {
+    std::vector<char*> argv;
+    argv.reserve(arguments.size() + 1);
+    for (std::string& argument : arguments) argv.push_back(argument.data());
+    argv.push_back(nullptr);
+    return main_function(static_cast<int>(arguments.size()), argv.data());
+}
+
 }  // namespace
 
 // The linker's option --wrap prescribes these names.
@@ -198,6 +206,12 @@ int Process::Impl::lock_file(int descriptor, int operation) {
     return Environment::lock_file(descriptor, operation);
 }
 
+Result<int> Process::Impl::exec(const std::string& program, std::vector<std::string> arguments) {
+    const MainFunction main_function = options_.find_program != nullptr ? options_.find_program(program) : nullptr;
+    if (main_function == nullptr) return failure(ErrorCode::kIo, "cannot run " + program);
+    return call_main(main_function, arguments);
+}
+
 std::shared_ptr<Loop> Process::Impl::loop_of(const Executor& executor) const {
     const auto found =
         std::ranges::find_if(loops_, [&](const auto& loop) { return executor == Executor{loop->io()->get_executor()}; });
@@ -219,11 +233,7 @@ void Process::Impl::begin_main(MainFunction main_function) {
         std::unique_lock lock{mutex_};
         turn_changed_.wait(lock, [this] { return mains_turn_; });
         lock.unlock();
-        std::vector<char*> argv;
-        argv.reserve(options_.arguments.size());
-        for (std::string& argument : options_.arguments) argv.push_back(argument.data());
-        argv.push_back(nullptr);
-        returned_ = main_function(static_cast<int>(options_.arguments.size()), argv.data());
+        returned_ = call_main(main_function, options_.arguments);
         lock.lock();
         mains_turn_ = false;
         turn_changed_.notify_all();

@@ -32,6 +32,8 @@ struct ProcessOptions {
     std::function<void(std::string_view)> on_error{};
     // In an event of its own, however the process ended. The argument is Process::exit_code().
     std::function<void(int)> on_exit{};
+    // The programs that it may replace itself with.
+    MainFunction (*find_program)(std::string_view name){nullptr};
 };
 
 class Process {

@@ -29,6 +29,7 @@ public:
     [[nodiscard]] std::size_t threads(std::size_t /*wanted*/) const override { return 0; }
     std::function<void()> disk_writer(const Executor& executor, const std::function<void()>& write) override;
     int lock_file(int descriptor, int operation) override;
+    Result<int> exec(const std::string& program, std::vector<std::string> arguments) override;
 
     // How far its steady clock is ahead of the scheduler's time.
     [[nodiscard]] Duration uptime() const { return uptime_; }

@@ -4,6 +4,7 @@
 int holdfast_main(int argc, char** argv);
 int primary_main(int argc, char** argv);
 int secondary_main(int argc, char** argv);
+int dv_node_main(int argc, char** argv);
 int protector_main(int argc, char** argv);
 int signer_main(int argc, char** argv);
 int relayer_main(int argc, char** argv);
@@ -19,6 +20,9 @@ int sim_main(int argc, char** argv);
 #undef main
 #define main secondary_main
 #include "secondary/main.cpp"
+#undef main
+#define main dv_node_main
+#include "distributed/main.cpp"
 #undef main
 #define main protector_main
 #include "protector/main.cpp"
@@ -43,6 +47,7 @@ MainFunction shipped_main(std::string_view program) {
     if (program == "holdfast") return holdfast_main;
     if (program == "holdfast-primary") return primary_main;
     if (program == "holdfast-secondary") return secondary_main;
+    if (program == "holdfast-dv-node") return dv_node_main;
     if (program == "holdfast-protector") return protector_main;
     if (program == "holdfast-signer") return signer_main;
     if (program == "holdfast-relayer") return relayer_main;

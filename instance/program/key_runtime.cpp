@@ -1,0 +1,81 @@
+#include "instance/program/key_runtime.hpp"
+
+#include <string>
+#include <utility>
+
+#include "instance/config/data_dir_check.hpp"
+#include "instance/program/failover_runtime.hpp"
+#include "shared/base/log.hpp"
+
+namespace holdfast::instance {
+
+KeyRuntime::KeyRuntime(Context& context)
+    : context_{context},
+      alarms_{context.settings, context.notifications},
+      fee_watch_{{context.clock, context.workers, context.settings, context.registry, alarms_, context.notifications}},
+      signer_metrics_{context.metrics},
+      follower_{context.executor, context.clock, context.settings, context.registry},
+      comparison_{context.clock, *context.cluster_http, context.settings.primary_url, context.registry},
+      exclusions_{context.clock,    *context.cluster_http, context.workers,
+                  context.settings, context.registry,      [this] { configuration_.on_sources_changed(); }},
+      signer_{signer_dependencies()},
+      configuration_{context.settings, context.registry,    exclusions_,
+                     signer_,          context.connections, [this] { on_configuration(); }} {}
+
+SignerStackDependencies KeyRuntime::signer_dependencies() {
+    return {.executor = context_.executor,
+            .clock = context_.clock,
+            .settings = context_.settings,
+            .registry = context_.registry,
+            .workers = context_.workers,
+            .cluster_http = *context_.cluster_http,
+            .signer_metrics = signer_metrics_,
+            .engine_metrics = context_.engine_metrics,
+            .background = context_.background,
+            .connections = context_.connections,
+            .on_step = [this](std::string step) { context_.begin_step(std::move(step)); },
+            .on_keys = [this] { configuration_.on_keys(); },
+            .on_settings =
+                [this] {
+                    configuration_.on_settings();
+                    alarms_.update(signer_.managed()->stored_alarms());
+                }};
+}
+
+Task<Result<void>> KeyRuntime::load(Extension& extension) {
+    extension_ = &extension;
+    const Result<void> followed = co_await follower_.load();
+    HOLDFAST_CO_TRY(followed);
+    HOLDFAST_CO_TRY(exclusions_.load());
+    const Result<void> loaded = co_await signer_.load(extension, decrypting_.get_token());
+    HOLDFAST_CO_TRY(loaded);
+    configuration_.on_keys();
+    const duties::ValidatorRegistry& registry = context_.registry;
+    std::vector<PublicKey> known = signer_.validator_keys();
+    for (const PublicKey& key : registry.excluded_keys()) known.push_back(registry.validator_key(key));
+    const std::string unknown = registry.proposers().unknown_keys(known);
+    if (!unknown.empty()) log_warn("proposer-settings: {}", unknown);
+    co_return success();
+}
+
+void KeyRuntime::follow() {
+    context_.background.spawn("excluded keys", exclusions_.run());
+    context_.background.spawn("fee recipients", fee_watch_.run(signer_.managed()));
+    auto on_change = [this] { configuration_.on_sources_changed(); };
+    context_.background.spawn("followed settings", follower_.run(std::move(on_change)));
+}
+
+void KeyRuntime::on_configuration() {
+    if (context_.failover != nullptr) context_.failover->driver().use_configuration(configuration_.current());
+    fee_watch_.on_change();
+    if (extension_ != nullptr) extension_->on_configuration();
+}
+
+std::vector<validator::HealthCheck> KeyRuntime::checks() const {
+    std::vector<validator::HealthCheck> checks = follower_.checks();
+    if (signer_.managed() != nullptr) signer_.managed()->add_check(checks);
+    if (!context_.settings.data_dir.empty()) checks.push_back(data_dir_check(context_.settings.data_dir));
+    return checks;
+}
+
+}  // namespace holdfast::instance
