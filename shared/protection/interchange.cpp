@@ -60,6 +60,12 @@ private:
         if (!json_.null()) json_.array(on_item);
     }
     Root signing_root() { return json_.null() ? Root{} : json_.bytes<Root>(); }
+    // Keeping only one of two values could hide a signed message. Repeated lists are merged instead.
+    template <class T>
+    void set_once(std::optional<T>& field, T value) {
+        if (field) json_.fail("duplicate field");
+        field = std::move(value);
+    }
 
     void tell() {
         if (!progress_ || json_.at() < told_ + size_ / kSteps) return;
@@ -70,9 +76,9 @@ private:
     void read_metadata() {
         json_.object([this](std::string_view name) {
             if (name == "interchange_format_version") {
-                version_ = json_.string();
+                set_once(version_, json_.string());
             } else if (name == "genesis_validators_root") {
-                root_ = json_.bytes<Root>();
+                set_once(root_, json_.bytes<Root>());
             } else {
                 json_.skip();
             }
@@ -97,7 +103,7 @@ private:
         record.enrolled = true;
         json_.object([&](std::string_view name) {
             if (name == "pubkey") {
-                key = json_.bytes<PublicKey>();
+                set_once(key, json_.bytes<PublicKey>());
             } else if (name == "signed_blocks") {
                 array([&] { read_block(record); });
             } else if (name == "signed_attestations") {
@@ -118,39 +124,39 @@ private:
 
     void read_block(ValidatorRecord& into) {
         std::optional<Slot> slot;
-        Root root;
+        std::optional<Root> root;
         json_.object([&](std::string_view name) {
             if (name == "slot") {
-                slot = Slot{json_.decimal()};
+                set_once(slot, Slot{json_.decimal()});
             } else if (name == "signing_root") {
-                root = signing_root();
+                set_once(root, signing_root());
             } else {
                 json_.skip();
             }
         });
         if (json_.failed()) return;
         if (!slot) return json_.fail("a signed block without slot");
-        merge_upwards(into, {{}, nullptr, BlockMark{*slot, root}, false, false});
+        merge_upwards(into, {{}, nullptr, BlockMark{*slot, root.value_or(Root{})}, false, false});
     }
 
     void read_attestation(ValidatorRecord& into) {
         std::optional<Epoch> source;
         std::optional<Epoch> target;
-        Root root;
+        std::optional<Root> root;
         json_.object([&](std::string_view name) {
             if (name == "source_epoch") {
-                source = Epoch{json_.decimal()};
+                set_once(source, Epoch{json_.decimal()});
             } else if (name == "target_epoch") {
-                target = Epoch{json_.decimal()};
+                set_once(target, Epoch{json_.decimal()});
             } else if (name == "signing_root") {
-                root = signing_root();
+                set_once(root, signing_root());
             } else {
                 json_.skip();
             }
         });
         if (json_.failed()) return;
         if (!source || !target) return json_.fail("a signed attestation without source_epoch or target_epoch");
-        merge_upwards(into, {AttestationMark{*source, *target, root}, nullptr, {}, false, false});
+        merge_upwards(into, {AttestationMark{*source, *target, root.value_or(Root{})}, nullptr, {}, false, false});
     }
 };
 

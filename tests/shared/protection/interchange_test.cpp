@@ -64,6 +64,15 @@ TEST(Interchange, AValidatorThatComesTwice_Merged) {
     EXPECT_EQ(entries[0].record.attestation->target, Epoch{3});
 }
 
+TEST(Interchange, AFieldThatComesTwice_Refused) {
+    EXPECT_EQ(why_not(file(validator(R"({"slot":"9","slot":"7"})", ""))),
+              "line 1, data[0].signed_blocks[0].slot: duplicate field");
+    EXPECT_THAT(why_not(file(validator("", R"({"source_epoch":"1","target_epoch":"9","target_epoch":"2"})"))),
+                HasSubstr("target_epoch: duplicate field"));
+    EXPECT_THAT(why_not(file(R"({"pubkey":")" + hex(key(1)) + R"(","pubkey":")" + hex(key(2)) + R"("})")),
+                HasSubstr("pubkey: duplicate field"));
+}
+
 TEST(Interchange, DataBeforeMetadata_AndMembersNobodyKnows) {
     const std::string text = R"({"comment":{"by":["x"]},"data":[)" + validator("", attestation(1, 2)) +
                              R"(],"metadata":{"x":1,"genesis_validators_root":")" + to_hex(root(99)) +
