@@ -91,10 +91,7 @@ const CheckState* Checks::first_bad(Impact impact) const {
     return found == states_.end() ? nullptr : &*found;
 }
 
-bool Checks::healthy(std::optional<Check> except) const {
-    const auto fails = [except](const CheckState& state) { return state.fails_health() && !(except && state.is(*except)); };
-    return ok() && std::ranges::none_of(states_, fails);
-}
+bool Checks::healthy() const { return ok() && std::ranges::none_of(states_, &CheckState::fails_health); }
 
 bool Checks::last_samples_good() const {
     return std::ranges::all_of(states_, [](const CheckState& state) { return state.last_sample_good || !state.moves_duty; });

@@ -60,8 +60,8 @@ public:
     [[nodiscard]] bool able() const { return !states_.empty() && first_bad(Impact::kUnable) == nullptr; }
     // Null if no check with that impact is bad.
     [[nodiscard]] const CheckState* first_bad(Impact impact) const;
-    // ok(), and no other check, apart from `except`, says that duties are being lost.
-    [[nodiscard]] bool healthy(std::optional<Check> except = {}) const;
+    // ok(), and no other check says that duties are being lost.
+    [[nodiscard]] bool healthy() const;
     // ok() of the last samples, whatever the verdicts.
     [[nodiscard]] bool last_samples_good() const;
     // "beacon_nodes: 0 of 3 fit, 2 needed; protectors: ..."; empty if it is able.

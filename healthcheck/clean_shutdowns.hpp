@@ -12,7 +12,7 @@ namespace holdfast::healthcheck {
 inline constexpr Duration kRebootTime = std::chrono::minutes{15};
 
 // When each program received its stop signal, on this machine's clock. An entry ends once the program works again, so a later
-// crash has none. Releases up to 0.3.0 announce no shutdown.
+// crash has none.
 struct CleanShutdowns {
     std::optional<WallTime> own{};  // this instance: it is stopping, or has not been ready since it was stopped
     std::optional<WallTime> other_instance{};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "healthcheck/pair/rules.hpp"
+#include "shared/base/release.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/health/problems.hpp"
@@ -57,7 +58,6 @@ Coordinator::Coordinator(Role& role, const DutyView& duty, CoordinatorOptions op
       options_{std::move(options)},
       checks_{options_.times.rise, options_.times.fall},
       observer_{duty, checks_, options_.configuration, options_.accepted_drift, role.names()},
-      unversioned_pause_{options_.orders.has_value()},
       since_{now.wall},
       moved_at_{now.steady},
       started_at_{now.steady} {
@@ -91,8 +91,6 @@ void Coordinator::on_poll(const PolledAnswer& answer, Moment now) {
         compare_performance(answer, now.steady);
     }
     Poll poll = answer.poll;
-    poll.keeps_branches_apart =
-        answer.health ? older_peers::forbids_moves_across_branches(answer) : role_.last_poll().keeps_branches_apart;
     if (answer.report) {
         hosts_needed_by_peer_ = answer.report->needed_hosts;
         poll.last_move = answer.report->reason;
@@ -213,7 +211,6 @@ void Coordinator::on_duty_failed(const std::string& why, Moment now) {
 }
 
 Result<void> Coordinator::command(Command command, Moment now, std::optional<Duration> limit) {
-    unversioned_pause_.on_command(command);
     Result<void> taken = role_.on_command(command, now.steady);
     process_role_output(now);
     if ((command != Command::kPause && command != Command::kResume) || !taken) return taken;
@@ -276,8 +273,7 @@ std::optional<Order> Coordinator::next() {
 }
 
 bool Coordinator::healthy() const {
-    const bool older_secondary = !role_.polls() && older_peers::replaces_halted_primary(sight_, peer_has_had_head_);
-    if (!checks_.healthy(older_secondary ? std::optional{Check::kHalts} : std::nullopt)) return false;
+    if (!checks_.healthy()) return false;
     if (role_.on_duty() || role_.drained()) return true;
     return role_.word() != state::kStarting && readiness_.ready;
 }
@@ -370,6 +366,8 @@ validator::HealthCheck Coordinator::check_configuration() const {
     const bool blocks = std::ranges::any_of(differences_, &Difference::blocks);
     validator::HealthCheck check{Check::kConfiguration, false, detail, validator::total_if(blocks)};
     if (blocks) check.problem = health::ProblemCode::kOtherCluster;
+    if (primary_configuration_ && is_unsupported_release(primary_configuration_->version))
+        check.problem = health::ProblemCode::kUnsupportedRelease;
     return check;
 }
 
@@ -407,18 +405,7 @@ void Coordinator::sample(Moment now) {
 }
 
 void Coordinator::sync_pause(const PolledAnswer& answer, Moment now) {
-    if (!answer.health || !answer.health->pause_version) {
-        const older_peers::UnversionedPause::Steps steps = unversioned_pause_.on_poll(answer, role_.paused());
-        if (steps.adopt) {
-            emit_log(true, "Paused because the primary is paused; holdfast resume ends the pause on both instances");
-            role_.restore(true, role_.held());
-            overrides_.paused_since = now.wall;
-            overrides_.paused_until = answer.health->paused_until;
-        }
-        if (steps.send) order(role_.paused() ? What::kPause : What::kResume);
-        if (steps.persist) order(What::kPersist);
-        return;
-    }
+    if (!answer.health || !answer.health->pause_version) return;
     const Pause theirs{answer.health->paused, answer.health->paused_until, *answer.health->pause_version};
     on_peer_pause(theirs, now);
     if ((theirs.version == overrides_.pause_version && theirs.active == role_.paused()) || now.steady < send_pause_at_) return;

@@ -19,7 +19,6 @@
 #include "healthcheck/drain.hpp"
 #include "healthcheck/operator_overrides.hpp"
 #include "healthcheck/pair/observer.hpp"
-#include "healthcheck/pair/older_peers.hpp"
 #include "healthcheck/role.hpp"
 #include "healthcheck/times.hpp"
 
@@ -145,7 +144,6 @@ private:
     std::optional<SteadyTime> no_standby_since_;
     Sight sight_;
     OperatorOverrides overrides_;
-    older_peers::UnversionedPause unversioned_pause_;
     SteadyTime send_pause_at_{SteadyTime::min()};
     std::optional<Moment> unserved_since_;
     std::string alarm_;

@@ -27,8 +27,7 @@ constexpr json::Format<SigningState> kSigningStateJson{
     [](JsonReader& reader) { return parse_signing_state(reader.string()); },
     [](JsonWriter& out, const SigningState& state) { out.value(name_of(state)); }};
 
-// "1.2.3+abc" is sent as two fields: older secondaries are not armed unless "version" is exactly their own.
-void configuration_fields(json::Fields& fields, Configuration& configuration, std::optional<std::string>& build) {
+void configuration_fields(json::Fields& fields, Configuration& configuration) {
     fields.required("cluster", configuration.cluster);
     fields.required("chain", configuration.chain);
     fields.required("keys", configuration.keys);
@@ -36,7 +35,6 @@ void configuration_fields(json::Fields& fields, Configuration& configuration, st
     fields.required("fee_recipients", configuration.fee_recipients);
     fields.required("threshold", configuration.threshold, json::kCount);
     fields.required("version", configuration.version);
-    fields.omit_empty("build", build);
     fields.omit_empty("builder", configuration.builder);
     fields.omit_empty("gas_limit", configuration.gas_limit);
     fields.omit_empty("graffiti", configuration.graffiti);
@@ -45,26 +43,7 @@ void configuration_fields(json::Fields& fields, Configuration& configuration, st
     fields.omit_empty("peer_excluded", configuration.peer_excluded);
     fields.omit_empty("last_fork", configuration.last_fork);
 }
-
-void write_configuration(JsonWriter& out, const Configuration& configuration) {
-    Configuration sent = configuration;
-    std::optional<std::string> build;
-    if (const std::size_t plus = sent.version.find('+'); plus != std::string::npos) {
-        build = sent.version.substr(plus + 1);
-        sent.version.resize(plus);
-    }
-    json::Fields fields{out};
-    out.object([&] { configuration_fields(fields, sent, build); });
-}
-
-Configuration read_configuration(JsonReader& reader) {
-    Configuration configuration;
-    std::optional<std::string> build;
-    const auto declare = [&](json::Fields& fields) { configuration_fields(fields, configuration, build); };
-    json::Fields{reader, health_rules("the configuration")}.read(declare);
-    if (build && !build->empty()) configuration.version += "+" + *build;
-    return configuration;
-}
+constexpr json::Object kConfigurationJson{configuration_fields, health_rules("the configuration")};
 
 void check_fields(json::Fields& fields, CheckState& check) {
     fields.required("name", check.name);
@@ -111,7 +90,6 @@ void performance_fields(json::Fields& fields, Performance& performance) {
 }
 constexpr json::Object kPerformanceJson{performance_fields, health_rules("the performance report")};
 
-// Older versions send only the required fields.
 void health_fields(json::Fields& fields, HealthDocument& document) {
     fields.required("role", document.role);
     fields.required("instance", document.instance);
@@ -131,8 +109,7 @@ void health_fields(json::Fields& fields, HealthDocument& document) {
     fields.omit_empty("pause_version", document.pause_version, kPauseVersionJson);
     fields.omit_empty("redundancy", document.redundancy, kRedundancyJson);
     fields.required("generation", document.generation);
-    fields.required("configuration", document.configuration,
-                    json::Format<Configuration>{read_configuration, write_configuration});
+    fields.required("configuration", document.configuration, kConfigurationJson);
     fields.required("checks", document.checks, json::List{kCheckJson, 256, "more than 256 checks"});
     fields.nullable("performance", document.performance, kPerformanceJson);
     fields.omit_empty("keys_removed", document.keys_removed);

@@ -48,14 +48,14 @@ struct HealthDocument {
     std::uint64_t generation{0};  // ours; 0: none
     Configuration configuration;
     std::vector<CheckState> checks;
-    std::optional<Performance> performance{};  // nothing while it starts, and from older versions
+    std::optional<Performance> performance{};  // nothing while it starts
     // Of an instance on duty, for the standby to show (page/verdict.hpp). Empty if unknown.
     bool signing{false};
     std::string signing_text{};
     std::string duties_text{};
     bool has_evidence{false};                     // for the other instance to check: POST /v1/evidence
     std::optional<WallTime> paused_until{};       // the end of a timed pause
-    std::optional<PauseVersion> pause_version{};  // nothing from 0.2.0 and earlier
+    std::optional<PauseVersion> pause_version{};  // nothing while it starts
     Redundancy redundancy{Redundancy::kUnknown};
     bool keys_removed{false};      // the operator has deleted or disabled the last keys, so no duty is expected
     SigningState signing_state{};  // beside `signing_text`
@@ -68,7 +68,7 @@ struct PolledAnswer {
     // Of kAnswered; nothing if what it answered was no such document: then it doesn't count as healthy either.
     std::optional<HealthDocument> health;
     bool repeated{false};                // `health` is what the answer before this one said, too
-    std::optional<PairReport> report{};  // beside `health`, unless it is from an older release
+    std::optional<PairReport> report{};  // beside `health`
 };
 
 // What the secondary found out of the primary.
@@ -162,7 +162,7 @@ struct StatusDocument {
     Reason decision_if_stuck{Reason::kStandbyNotReady};  // see decide_if_stuck()
     bool other_performs{false};                          // its heartbeats say that it is on duty and healthy
     MachineFacts facts{};
-    // What the other instance has found by itself. Nothing without a current report, and from releases up to 0.4.0.
+    // What the other instance has found by itself. Nothing without a current report.
     std::optional<std::vector<Problem>> other_problems{};
     // Derived from the fields above: problems/problem_list.hpp and page/verdict.hpp.
     std::vector<Problem> problems{};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "shared/base/release.hpp"
 #include "shared/ethereum/hash.hpp"
 
 namespace holdfast::healthcheck {
@@ -53,6 +54,9 @@ std::string digest_of_fee_recipients(const std::map<PublicKey, std::optional<Add
 
 std::vector<Difference> differences(const Configuration& here, const Configuration& primary,
                                     const std::vector<std::string>& accepted) {
+    // No option accepts this difference, and nothing else can be compared with such a release.
+    if (is_unsupported_release(primary.version))
+        return {{describe_unsupported_release("the primary", primary.version), false, true}};
     std::vector<Difference> found;
     const auto is_accepted = [&](const char* name) {
         return std::ranges::any_of(accepted, [&](const std::string& said) { return is_drift(name, said); });

@@ -21,7 +21,7 @@ struct Configuration {
     std::string fee_recipients;  // digest of what each key pays to
     std::size_t threshold{0};    // of beacon nodes
     std::string version;
-    // Digests of the other block settings. Older versions send none, and then they are not compared.
+    // Digests of the other block settings. Empty ones are not compared.
     std::string builder{};
     std::string gas_limit{};
     std::string graffiti{};
@@ -29,11 +29,11 @@ struct Configuration {
     std::map<std::string, std::string> examples{};
     bool threshold_explicit{false};  // set by the operator, not derived from the number of beacon nodes
     // Digests of the keys that are disabled or deleted at this instance, and of what it knows of the other instance's. Empty
-    // until the keys are loaded, and from older versions.
+    // until the keys are loaded.
     std::string excluded{};
     std::string peer_excluded{};
     std::size_t excluded_count{0};  // not in the health document
-    std::string last_fork{};        // for fork_gap.hpp. Empty until it is known, and from older versions.
+    std::string last_fork{};        // for fork_gap.hpp. Empty until it is known.
     friend bool operator==(const Configuration&, const Configuration&) = default;
 };
 
@@ -46,7 +46,7 @@ struct Configuration {
 struct Difference {
     std::string sentence;  // "validator keys: 100 at the secondary, 101 at the primary"
     bool accepted{false};  // the operator wants it so
-    bool grave{false};     // another protector cluster or chain: the only differences that block a takeover
+    bool grave{false};     // another protector cluster or chain, or an unsupported release: only these block a takeover
     bool warning{false};   // it is shown, and fails no check
 
     [[nodiscard]] bool is_tolerated() const { return accepted || warning; }

@@ -4,7 +4,6 @@
 #include <sstream>
 
 #include "healthcheck/other_instance.hpp"
-#include "healthcheck/pair/older_peers.hpp"
 
 namespace holdfast::healthcheck {
 
@@ -28,13 +27,6 @@ std::optional<LastFork> parse_last_fork(const std::string& text) {
     return fork;
 }
 
-std::string other_last_fork_of(const StatusDocument& status) {
-    if (!status.other_last_fork.empty()) return status.other_last_fork;
-    const std::optional<HealthSummary> other = other_summary_of(status);
-    const CheckState* check = other ? find_failing(other->checks, Check::kConfiguration) : nullptr;
-    return check != nullptr ? older_peers::last_fork_in(check->detail) : "";
-}
-
 std::optional<WallTime> start_of_epoch(std::uint64_t epoch, const StatusDocument& status) {
     const Duration length = static_cast<std::int64_t>(status.slots_per_epoch) * status.slot_duration;
     if (!status.slot || length <= Duration{}) return std::nullopt;
@@ -49,7 +41,7 @@ std::optional<WallTime> start_of_epoch(std::uint64_t epoch, const StatusDocument
 std::optional<ForkGap> find_fork_gap(const StatusDocument& status) {
     const std::string& our_text = status.health.configuration.last_fork;
     if (!status.other || our_text == status.other_last_fork) return std::nullopt;
-    const std::string their_text = other_last_fork_of(status);
+    const std::string their_text = status.other_last_fork;
     const std::optional<LastFork> ours = parse_last_fork(our_text);
     const std::optional<LastFork> theirs = parse_last_fork(their_text);
     if (!ours || !theirs || (ours->version == theirs->version && ours->epoch == theirs->epoch)) return std::nullopt;

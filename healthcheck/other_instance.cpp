@@ -62,7 +62,7 @@ std::string other_machine_of(const StatusDocument& status) {
 bool in_maintenance(const StatusDocument& status) { return status.health.paused && status.health.paused_until.has_value(); }
 
 std::string other_hold_of(const StatusDocument& status) {
-    // Protectors of 0.3.0 and earlier do not relay a hold, but the polls carry the checks.
+    // Without a quorum, only the polls show the hold.
     const std::optional<HealthSummary> other = other_summary_of(status);
     const CheckState* check = other ? find_failing(other->checks, Check::kChainSplit) : nullptr;
     return status.other_hold.empty() && check != nullptr ? check->detail : status.other_hold;
@@ -70,7 +70,6 @@ std::string other_hold_of(const StatusDocument& status) {
 
 bool is_included_on_duty(const StatusDocument& status) {
     if (status.health.on_duty) return status.health.performance && status.health.performance->some_included;
-    // Releases up to 0.4.0 send only `included`.
     return other_is_on_duty(status) && (status.comparison.peer.some_included || status.comparison.peer.included);
 }
 

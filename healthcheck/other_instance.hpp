@@ -12,7 +12,7 @@ namespace holdfast::healthcheck {
 [[nodiscard]] HealthSummary summarize(const HealthDocument& health);
 // The primary's /healthz, if this instance's last poll got it. Null otherwise.
 [[nodiscard]] const HealthDocument* polled_primary(const StatusDocument& status);
-// Empty without a current poll, and at a primary whose secondary is of 0.3.0 or earlier.
+// Empty without a current poll.
 [[nodiscard]] std::optional<HealthSummary> other_summary_of(const StatusDocument& status);
 // It is on duty, and has not been replaced. An instance that reaches no quorum does not learn of that itself.
 [[nodiscard]] bool performs_duties_here(const StatusDocument& status);

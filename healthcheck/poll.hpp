@@ -26,12 +26,11 @@ struct Poll {
     bool asks_for_duty{false};  // the operator has requested a failback
     std::string sentence;       // a summary of the response, or why there is none
     bool paused{false};
-    bool able{false};                 // reports that it can sign, healthy or not; older versions do not report this
+    bool able{false};                 // reports that it can sign, healthy or not
     bool mutual{false};               // the polled instance has the state of the polling one
     Reason last_move{Reason::kNone};  // PairReport::reason
     bool branch_chosen{false};
     bool backs_off{false};
-    bool keeps_branches_apart{false};  // see older_peers::forbids_moves_across_branches()
     Recoveries recoveries{};
 
     [[nodiscard]] bool performs() const { return outcome == Outcome::kAnswered && on_duty && healthy; }

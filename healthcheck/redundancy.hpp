@@ -9,7 +9,7 @@
 namespace holdfast::healthcheck {
 
 enum class Redundancy : std::uint8_t {
-    kUnknown,  // as from earlier releases
+    kUnknown,
     kReady,
     kPaused,
     kUnsuited,          // on standby, and would miss duties

@@ -229,7 +229,7 @@ PairView Role::view(const Prompt& prompt, SteadyTime now) const {
             .comparison = comparison_,
             .past = past,
             .paused = paused_ || (own.on_duty && poll.paused),
-            .branch_chosen = branch_chosen_ || peer_branch_chosen_ || (comparison_.is_split() && poll.keeps_branches_apart),
+            .branch_chosen = branch_chosen_ || peer_branch_chosen_,
             .acts_on_comparison = poll.mutual ? !own.on_duty : polls(),
             .informed = informed()};
 }

@@ -36,7 +36,6 @@ bool is_connected(const Answers& answers, std::string_view instance, Duration ag
     return std::ranges::any_of(answers, [&](const auto& answer) { return std::ranges::any_of(answer, open); });
 }
 
-// Older protectors don't pass it on.
 std::optional<protection::ChainHead> newest_head(const Answers& answers, std::string_view instance, Duration age_max) {
     std::optional<protection::ChainHead> head;
     for (const auto& answer : answers) {

@@ -9,7 +9,7 @@
 namespace holdfast::healthcheck {
 
 enum class SigningState : std::uint8_t {
-    kUnconfirmed,  // also from releases up to 0.4.0, unless they sign
+    kUnconfirmed,
     kWorking,
     kWaiting,
     kSomeWaiting,

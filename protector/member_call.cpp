@@ -35,6 +35,7 @@ net::HttpRequest member_request(const std::string& method, const std::string& ur
 
 net::HttpRequest records_request(const protection::ClusterMember& peer, const protection::ClusterId& cluster,
                                  const protection::ClusterMember& self) {
+    // Without the parameters, 0.5.0 turns restart bounds into loss bounds.
     net::HttpRequest request = member_request("GET", peer.url + "/v1/records?bounds=true&kinds=true", cluster, self);
     request.headers.push_back({"accept", std::string{protection::kOctetType}});
     return request;

@@ -150,7 +150,7 @@ void Membership::on_chain_head(Slot head, bool own) {
     if (!own && epoch == now().epoch) confirmed_epoch_ = epoch;
 }
 
-// Signers and older instances report no heads, so their targets are all the evidence there is.
+// Signers report no heads, so their targets are all the evidence there is.
 void Membership::on_attestation(const protection::AttestationMark& mark) {
     if (mark.target == now().epoch && (!heads_reported_ || mark.source + 1 == mark.target)) confirmed_epoch_ = mark.target;
 }

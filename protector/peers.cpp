@@ -7,6 +7,7 @@
 #include "protector/member_call.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/tick.hpp"
+#include "shared/protection/release_check.hpp"
 #include "shared/protection/wire.hpp"
 
 namespace holdfast::protector {
@@ -69,6 +70,11 @@ std::vector<PeerSeen> Peers::seen() const {
 Task<Result<PeerAnswer>> Peers::exchange(Peer& peer) {
     Membership& self = parts_.membership;
     const std::string& name = peer.member.name;
+    if (!peer.heard || peer.failed) {
+        const Result<bool> supported =
+            co_await protection::confirm_release(parts_.http, peer.member, parts_.clock.steady() + kAnswerTime);
+        if (!supported) co_return supported.error();
+    }
     Result<PeerAnswer> answer = failure(ErrorCode::kUnavailable, "it has left this cluster");
     if (self.cluster().member(name) != nullptr) {
         answer = co_await exchange_in(peer, self.cluster_id());
@@ -104,8 +110,11 @@ Task<Result<PeerAnswer>> Peers::exchange_in(Peer& peer, protection::ClusterId cl
 
 bool Peers::take(Peer& peer, const Result<PeerAnswer>& answer) {
     peer.up.set(answer ? 1 : 0);
+    const bool was_refused = std::exchange(peer.refused, !answer && answer.error().code == ErrorCode::kUnsupportedRelease);
     if (!answer) {
-        if (!peer.failed) log_warn("Protector {} does not respond: {}", peer.member.name, answer.error().message);
+        if (peer.refused && !was_refused) log_error("Peer refused: {}", answer.error().message);
+        if (!peer.refused && !peer.failed)
+            log_warn("Protector {} does not respond: {}", peer.member.name, answer.error().message);
         peer.failed = true;
         return false;
     }

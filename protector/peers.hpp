@@ -49,6 +49,7 @@ private:
         protection::ClusterMember member;
         Gauge up;
         bool heard{false};
+        bool refused{false};  // for its release
         bool failed{false};
         net::TaggedClient requests{};
     };

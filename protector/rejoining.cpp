@@ -10,6 +10,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/protection/messages.hpp"
+#include "shared/protection/release_check.hpp"
 #include "shared/protection/replacement.hpp"
 #include "shared/protection/rules.hpp"
 #include "shared/protection/wire.hpp"
@@ -173,7 +174,13 @@ Task<Result<RejoinPlan>> Rejoining::try_once() {
 
 Task<void> Rejoining::ask(net::HttpClient& http, net::HttpRequest request, SteadyTime deadline, std::shared_ptr<Round> round,
                           std::size_t index, Clock& clock, ChainClock chain) {
-    const auto sent = co_await http.send(std::move(request), deadline);
+    const Result<bool> supported = co_await protection::confirm_release(http, round->members[index].member, deadline);
+    Result<net::HttpResponse> sent = net::HttpResponse{};
+    if (supported) {
+        sent = co_await http.send(std::move(request), deadline);
+    } else {
+        sent = supported.error();
+    }
     Round::Member& member = round->members[index];
     member.arrived = chain.at(clock.now()).slot;
     member.answer = read_answer(member.member, sent);

@@ -36,14 +36,6 @@ void turn_bounds_into_records(std::vector<protection::MemberRecords::Entry>& ent
     for (auto& entry : entries) entry.record = with_bounds_as_record(std::move(entry.record), loss, restart);
 }
 
-// Older protectors know one kind of bound, or none.
-void convert_for_older_version(protection::MemberRecords& records, bool knows_bounds) {
-    if (!knows_bounds) turn_bounds_into_records(records.entries, records.bound, records.restart_bound);
-    records.bound = knows_bounds ? std::max(records.bound, records.restart_bound) : protection::Bound{};
-    records.restart_bound = {};
-    for (auto& entry : records.entries) entry.record.complete_at = {};
-}
-
 std::string render_before(const protection::Cluster& cluster) {
     std::string text = std::to_string(cluster.quorum) + (cluster.mode == protection::Mode::kShared ? " shared" : " fenced");
     for (const protection::ClusterMember& member : cluster.members) text += " " + member.name;
@@ -114,7 +106,7 @@ Service::Answer Service::all_records(Question& question) {
     if (parts_.membership.member(asker) == nullptr || asker == parts_.membership.node()) {
         co_return refusal(question, 403, Refusal::kRole, "'" + asker + "' is not another protector of this cluster");
     }
-    // A member of an older version doesn't say where it is.
+    // The header is optional, and without it two machines cannot be told apart.
     const bool says_where = net::find_header(question.request.message.headers, kMemberUrlHeader).has_value();
     const std::string place = place_of(question.request.message, question.client.address);
     if (const auto other = twins_.elsewhere(asker, place, parts_.clock.steady()); other && says_where) {
@@ -136,11 +128,8 @@ Service::Answer Service::all_records(Question& question) {
     records.tenure = facts.tenure;
     records.bound = parts_.membership.loss_bound();
     records.restart_bound = parts_.membership.restart_bound();
-    if (question.request.parameter("kinds") != "true")
-        convert_for_older_version(records, question.request.parameter("bounds") == "true");
     records.seen_of_asker = facts.seen.of(asker);
     records.highest_target = counts.highest_asked_target;
-    // A member of an older version takes it for its floor as it is.
     records.highest_slot = std::min(counts.highest_slot, records.now.slot.value + protection::kMarginSlots);
     auto work = [records = std::move(records)] { return protection::wire::encode_all_records(records); };
     std::string bytes = co_await parts_.workers.run(std::move(work));
@@ -281,8 +270,8 @@ Result<std::set<protection::HaltId>> parse_halt_ids(std::string_view text) {
     return ids;
 }
 
-// An older client gives no id. Its retries add no further records.
-void name_older_halt(protection::HaltRecord& halt, const protection::HaltRecords& known, const std::string& node) {
+// For a request without an id. Its retries add no further records.
+void name_halt(protection::HaltRecord& halt, const protection::HaltRecords& known, const std::string& node) {
     halt.id = protection::make_halt_id(halt.reason,
                                        node + to_hex(known.digest()) + std::to_string(halt.time.time_since_epoch().count()));
     for (const protection::HaltRecord* other : known.active()) {
@@ -318,7 +307,7 @@ Service::Answer Service::halt(Question& question) {
             co_return net::make_error(400, "id: this halt was lifted; use a new id");
         halt.id = id.value();
     } else {
-        name_older_halt(halt, halts_.records(), parts_.membership.node());
+        name_halt(halt, halts_.records(), parts_.membership.node());
     }
     const bool by_operator = question.client.caller.role == protection::Role::kOperator;
     const Result<std::uint64_t> changed = co_await halts_.halt(std::move(halt), by_operator);

@@ -96,8 +96,7 @@ Result<distributed::TestSignatures> request_test_signatures(const TransportSetti
             loop.clock().steady() + kStatusTimeout + distributed::test_timeout(settings.configuration.validators);
         const Result<net::HttpResponse> response = run_task(loop, loop.http->send(std::move(request), deadline));
         if (response && response.value().ok()) return distributed::parse_test_signatures(response.value().body);
-        std::string problem = response ? protection::response_message(response.value()) : response.error().message;
-        if (response && response.value().status == 404) problem = "its release does not support this test";
+        const std::string problem = response ? protection::response_message(response.value()) : response.error().message;
         if (problems.find(problem) == std::string::npos) problems.append(problems.empty() ? "" : "; ").append(problem);
     }
     return failure(ErrorCode::kUnavailable, "this node cannot collect the partial signatures: " + problems);

@@ -27,7 +27,6 @@ struct Sums {
     std::string problem;
 };
 
-// Does not use the field "compared", which 0.3.0 and earlier do not send.
 bool is_skipped(const Json::Value& line) { return bool_in(line, "same") && !part(line, "ours").isObject(); }
 
 const char* result_column(const Json::Value& line) {

@@ -9,6 +9,7 @@
 #include "cli/unfinished_setup.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/release.hpp"
 #include "shared/protection/cluster.hpp"
 
 namespace holdfast::cli {
@@ -55,7 +56,7 @@ Result<Json::Value> LocalInstance::call(const std::string& method, const std::st
     const Result<std::string> response = client.call(method, path, std::move(body), kChangeLimit);
     if (response) return parse_object(response.value());
     if (response.error().code != ErrorCode::kNotFound) return response.error();
-    return failure(ErrorCode::kRefused, "the running " + part + " is of an earlier version; restart it first");
+    return failure(ErrorCode::kRefused, describe_unsupported_release("the running " + part));
 }
 
 Result<std::set<PublicKey>> LocalInstance::enabled_keys() const {

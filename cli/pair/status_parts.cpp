@@ -35,11 +35,6 @@ std::string tenure_of(const Json::Value& member) {
     return text_in(member, "generation") + (holder.empty() ? "" : " " + holder);
 }
 
-// An instance of an older version counts those that have rejoined, and doesn't say until when they refuse.
-bool votes(const Json::Value& member) {
-    return bool_in(member, "votes") && (text_in(member, "state") != "rejoining" || member.isMember("attests_from"));
-}
-
 void show_protectors(Screen& screen, const Json::Value& status) {
     const Json::Value& protectors = part(status, "protectors");
     TextTable table{{"PROTECTOR", "AVAILABLE", "STATE", "GENERATION", "LATENCY", "REFUSED", "DETAIL"}};
@@ -47,7 +42,7 @@ void show_protectors(Screen& screen, const Json::Value& status) {
     std::size_t voting = 0;
     for (const Json::Value& member : items(part(protectors, "members"))) {
         if (!member.isObject()) continue;
-        const bool yes = votes(member);
+        const bool yes = bool_in(member, "votes");
         voting += yes ? 1 : 0;
         const bool reachable = bool_in(member, "reachable");
         const std::string machine = text_in(member, "machine");

@@ -6,6 +6,7 @@
 #include "cli/pair/status_parts.hpp"
 #include "healthcheck/page/wording.hpp"
 #include "shared/base/json_tree.hpp"
+#include "shared/base/release.hpp"
 #include "shared/base/time_text.hpp"
 
 namespace holdfast::cli {
@@ -153,7 +154,10 @@ void show_verdict(Screen& screen, const std::vector<SeenInstance>& instances, Wa
     }
     if (source == nullptr) return screen.line("Signing:   NOT CONFIRMED: no instance responds", Tone::kBad);
     const Json::Value& verdict = part(source->all, "verdict");
-    if (!verdict.isObject()) return screen.line("No verdict: the instance runs an earlier version; restart it");
+    const std::string& release = source->health.configuration.version;
+    if (is_unsupported_release(release))
+        return screen.line("No verdict: " + describe_unsupported_release(source->health.instance, release), Tone::kBad);
+    if (!verdict.isObject()) return screen.line("No verdict: the instance's status has none");
     std::string action = text_in(verdict, "action");
     for (const SeenInstance& each : instances) {
         if (action.empty() && each.status && each.problem.empty())

@@ -35,7 +35,6 @@ std::string listing_json(const ValidatorListing& listing) {
 
 std::string or_dash(const std::string& text) { return text.empty() ? "-" : text; }
 
-// An instance of an earlier version names no unit.
 page::Currency currency_in(const Json::Value& stake) {
     const Json::Value& scale = part(stake, "unit_scale");
     return scale.isInt64() && scale.asInt64() > 0 ? page::Currency{text_in(stake, "unit"), scale.asInt64()} : page::Currency{};

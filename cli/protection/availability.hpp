@@ -11,7 +11,7 @@ namespace holdfast::cli {
 
 using HeardInstances = protection::Replies<std::vector<protection::Heard>>;
 
-// Blocks. Protectors of 0.2.0 and earlier refuse the request.
+// Blocks.
 [[nodiscard]] HeardInstances fetch_heard_instances(const Connection& connection);
 [[nodiscard]] bool is_running(const protection::Heard& heard);
 

@@ -33,7 +33,7 @@ struct Halts {
                                                    std::vector<PublicKey> keys, const std::string& done,
                                                    std::optional<protection::HaltId> id = {});
 
-// The halts of those `keys` that are halted, by reason. Flags of older protectors become one halt without a reason.
+// The halts of those `keys` that are halted, by reason. Flags that earlier releases stored become one halt without a reason.
 [[nodiscard]] std::vector<protection::HaltRecord> halts_of(const Halts& halts, const std::vector<PublicKey>& keys);
 // Two lines for each halt: its size, reason and evidence, and what to do.
 [[nodiscard]] std::string explain_halts(const std::vector<protection::HaltRecord>& halts);

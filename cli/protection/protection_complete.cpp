@@ -20,7 +20,6 @@ constexpr const char* kCompleteRisk = "After an old export, a restored backup or
 
 MemberOutcome complete_outcome(const protection::Reply<std::uint64_t>& reply) {
     if (reply.ok) return {reply.member, true, "bounds ended: " + std::to_string(reply.value)};
-    if (reply.status == 404) return {reply.member, true, "its version sets no bounds"};
     return {reply.member, false, reply.problem};
 }
 

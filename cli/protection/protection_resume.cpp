@@ -16,8 +16,7 @@ constexpr const char* kResumeRisk = "A false statement can get validators slashe
 
 MemberOutcome resume_outcome(const protection::Reply<std::uint64_t>& reply) {
     if (reply.ok) return {reply.member, true, reply.value > 0 ? "waiting period shortened or ended" : "nothing to shorten"};
-    if (reply.status != 404) return {reply.member, false, reply.problem};
-    return {reply.member, false, "its version does not support resume: upgrade it, or use `holdfast protection wait`"};
+    return {reply.member, false, reply.problem};
 }
 
 }  // namespace

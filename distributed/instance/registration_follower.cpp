@@ -108,9 +108,7 @@ Task<void> RegistrationFollower::update(std::vector<std::string> of_peers) {
 Task<void> RegistrationFollower::exchange() {
     deps_.peers.send_registrations();
     co_await sleep_for(deps_.clock, deps_.settings.cluster->chain.slot_duration / 24);
-    std::string fetched = co_await deps_.peers.fetch_registrations();
     std::vector<std::string> received = deps_.peers.take_registrations();
-    if (!fetched.empty()) received.push_back(std::move(fetched));
     if (!received.empty()) co_await update(std::move(received));
     compare_fee_recipients();
 }

@@ -97,7 +97,7 @@ struct NodeStatus {
     std::set<std::uint16_t> hears;    // peers whose frames it receives
     std::set<std::uint16_t> signers;  // peers that it counts as able to sign
     NodeConfiguration configuration{};
-    std::optional<std::uint64_t> registrations{};  // RegistrationExchange::digest(); absent up to 0.3.0
+    std::optional<std::uint64_t> registrations{};  // RegistrationExchange::digest()
     friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };
 [[nodiscard]] std::string write_node_status(const NodeStatus& status);

@@ -6,7 +6,6 @@
 #include "distributed/operations/operation_files.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/base/log.hpp"
-#include "shared/ethereum/hash.hpp"
 #include "shared/net/browser_guard.hpp"
 
 namespace holdfast::distributed {
@@ -284,10 +283,6 @@ namespace {
 constexpr Duration kTimeSlice = std::chrono::milliseconds{2};
 constexpr Duration kYieldPause = std::chrono::microseconds{100};
 
-std::string digest_of_file(const std::string& text) {
-    return to_hex(ethereum::sha256({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()}));
-}
-
 }  // namespace
 
 Task<net::Reply> HttpTransport::respond(net::ServerRequest request) {
@@ -298,10 +293,6 @@ Task<net::Reply> HttpTransport::respond(net::ServerRequest request) {
     if (request.path == kNodesPath) {
         if (request.message.method != "GET") co_return net::make_error(405, request.path + " requires GET");
         co_return net::make_response(200, "application/json", render_nodes_view(view()));
-    }
-    if (request.path == kRegistrationsPath && request.message.method == "GET") {
-        const bool is_known = request.parameter("except").value_or("").find(registrations_digest_) != std::string::npos;
-        co_return net::make_response(200, "application/json", is_known ? std::string{} : registrations_);
     }
     if (request.path == kTestPath && request.message.method == "POST" && test_handler_) {
         if (generation_ == 0) co_return net::make_error(503, "this process is not on duty");
@@ -317,11 +308,7 @@ Task<net::Reply> HttpTransport::respond(net::ServerRequest request) {
     co_return response;
 }
 
-void HttpTransport::set_registrations(const std::vector<SignedRegistration>& overrides) {
-    exchange_.set_own(overrides);
-    registrations_ = render_overrides(overrides);
-    registrations_digest_ = digest_of_file(registrations_);
-}
+void HttpTransport::set_registrations(const std::vector<SignedRegistration>& overrides) { exchange_.set_own(overrides); }
 
 void HttpTransport::send_registrations() {
     for (const auto& [node, page] : exchange_.next_round()) {
@@ -342,26 +329,6 @@ void HttpTransport::read_registrations(const Frame& frame) {
     const std::optional<std::uint64_t> digest = status ? status.value().registrations : std::nullopt;
     if (!digest) return;
     exchange_.on_digest(frame.author, standby, *digest);
-    for (Link& link : links_) {
-        if (link.node == frame.author && link.boot == frame.boot) link.exchanging_boot = frame.boot;
-    }
-}
-
-Task<std::string> HttpTransport::fetch_registrations() {
-    constexpr Duration kFetchLimit = std::chrono::seconds{5};
-    std::vector<Link*> older;
-    for (Link& each : links_) {
-        if (each.is_up && each.boot != each.exchanging_boot) older.push_back(&each);
-    }
-    if (!*running_ || older.empty()) co_return std::string{};
-    Link& link = *older[registration_requests_++ % older.size()];
-    const std::shared_ptr<net::HttpClient> http = poll_http_;  // keeps the client alive during the wait
-    net::HttpRequest request;
-    request.url = link.url + kRegistrationsPath + "?except=" + registrations_digest_ + "," + link.registrations_digest;
-    Result<net::HttpResponse> response = co_await http->send(std::move(request), clock_.steady() + kFetchLimit);
-    if (!response || !response.value().ok() || response.value().body.empty()) co_return std::string{};
-    link.registrations_digest = digest_of_file(response.value().body);
-    co_return std::move(response.value().body);
 }
 
 // The certificate identifies the sender. Plain HTTP (loopback only) has none, so the first frame's author is used.
@@ -439,8 +406,12 @@ void HttpTransport::process(const Packet& packet, const Frame& frame) {
     const FrameFilter::Verdict verdict = filter_.take(frame, clock_.now(), now, is_signed);
     metrics_.on_frame(verdict);
     if (verdict == FrameFilter::Verdict::kNew || verdict == FrameFilter::Verdict::kKnown) relay(packet, frame);
+    // Only the heartbeats of a refused process are read. They show that it runs, and when it has been upgraded.
+    const bool refused = frame.author < peers_.size() && peers_[frame.author].refused_boot == frame.boot;
+    if (refused && frame.kind != FrameKind::kHeartbeat) return;
     // The standby of a pair has its own folder, so it may be the first or the last to have a change.
-    if (verdict == FrameFilter::Verdict::kNew || verdict == FrameFilter::Verdict::kOutranked) read_registrations(frame);
+    if (!refused && (verdict == FrameFilter::Verdict::kNew || verdict == FrameFilter::Verdict::kOutranked))
+        read_registrations(frame);
     if (verdict != FrameFilter::Verdict::kNew) return;
     presence_.hear(frame.author, now);
     if (frame.kind == FrameKind::kHeartbeat) return on_heartbeat(frame);

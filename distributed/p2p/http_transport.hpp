@@ -45,7 +45,6 @@ inline constexpr const char* kMessagesPath = "/v1/messages";
 inline constexpr const char* kNodesPath = "/v1/nodes";
 inline constexpr const char* kPollPath = "/v1/poll";
 inline constexpr const char* kTestPath = "/v1/test";
-inline constexpr const char* kRegistrationsPath = "/v1/registrations";
 
 // Headers of POST /v1/messages. In the response: the server's time in nanoseconds since 1970.
 inline constexpr const char* kTimeHeader = "x-holdfast-time";
@@ -111,14 +110,11 @@ public:
     using TestHandler = std::function<Task<Result<std::string>>()>;
     void on_test(TestHandler handler) { test_handler_ = std::move(handler); }
     void set_fee_recipients(const Root& hash) { settings_.configuration.fee_recipients = short_hash(hash); }
-    // This node's overrides, for RegistrationExchange and for GET /v1/registrations.
+    // This node's overrides, for RegistrationExchange.
     void set_registrations(const std::vector<SignedRegistration>& overrides);
     // One round of RegistrationExchange; call it once per slot.
     void send_registrations();
     [[nodiscard]] std::vector<std::string> take_registrations() { return exchange_.take_received(); }
-    // 0.3.0 sends no registrations. Asks the next such peer for its overrides file. Empty if that is unavailable, or equals
-    // this node's or the peer's last one.
-    Task<std::string> fetch_registrations();
     // The response to GET /v1/nodes.
     [[nodiscard]] NodesView view() const;
     [[nodiscard]] std::uint16_t port() const { return server_->port(); }
@@ -178,8 +174,6 @@ private:
         std::map<std::uint64_t, Unacknowledged> unacknowledged{};
         PeerClock clock{};
         LogThrottle complaint{};
-        std::string registrations_digest{};              // of the last file that it returned
-        std::optional<std::uint64_t> exchanging_boot{};  // its last process that announced a digest of registrations
 
         [[nodiscard]] LaneState& lane(Lane which) { return lanes[static_cast<std::size_t>(which)]; }
     };
@@ -189,6 +183,7 @@ private:
         std::optional<NodeStatus> status;
         std::uint64_t status_boot{0};
         std::uint64_t status_number{0};
+        std::optional<std::uint64_t> refused_boot;  // its last process that reported an unsupported release
         LogThrottle doubled_complaint;
         LogThrottle clock_complaint;
         LogThrottle mismatch_complaint;
@@ -208,9 +203,6 @@ private:
     std::size_t validators_in_use_{0};
     Handler handler_;
     TestHandler test_handler_;
-    std::string registrations_;
-    std::string registrations_digest_;
-    std::size_t registration_requests_{0};
     std::shared_ptr<bool> running_{std::make_shared<bool>(false)};  // shared with waiting polls, which may outlive this object
 
     FrameFilter filter_;

@@ -4,6 +4,7 @@
 
 #include "distributed/p2p/http_transport.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/release.hpp"
 
 namespace holdfast::distributed {
 namespace {
@@ -105,12 +106,14 @@ void HttpTransport::on_heartbeat(const Frame& frame) {
     } else if (auto heartbeat = read_heartbeat(frame.body)) {
         if (frame.boot != peer.status_boot) peer.status.reset();
         peer.heartbeat = std::move(heartbeat).value();
+        if (is_unsupported_release(peer.heartbeat.version)) peer.refused_boot = frame.boot;
         routes_.set_reported_reach(frame.author, peer.heartbeat.reaches);
         if (peer.heartbeat.doubled.contains(static_cast<std::uint16_t>(settings_.me)))
             doubled_here_[frame.author] = clock_.steady();
     }
-    participation_.on_heartbeat(frame.author, frame.boot, !peer.status || peer.status->readiness.can_sign());
-    presence_.set_ready(frame.author, !peer.status || peer.status->readiness.can_lead());
+    const bool accepted = peer.refused_boot != frame.boot;
+    participation_.on_heartbeat(frame.author, frame.boot, accepted && (!peer.status || peer.status->readiness.can_sign()));
+    presence_.set_ready(frame.author, accepted && (!peer.status || peer.status->readiness.can_lead()));
 }
 
 void HttpTransport::monitor_peers() {

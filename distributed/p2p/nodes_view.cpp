@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "shared/base/release.hpp"
+
 namespace holdfast::distributed {
 namespace {
 
@@ -13,7 +15,7 @@ void add_node_problems(const NodesView& view, std::size_t index, std::vector<Nod
         problems.push_back({"another process uses this node's identity (" + name + "), so peers ignore both: stop one", true});
     } else if (node.doubled) {
         problems.push_back({"two processes use the identity of " + name + ", so both are ignored: its operator must stop one"});
-    } else if (!node.foreign) {
+    } else if (!node.is_incompatible()) {
         const std::string obstacle = view.obstacle(index);
         if (!obstacle.empty()) problems.push_back({name + " cannot sign: " + obstacle});
         if (node.heard && !node.reached && view.receives(index))
@@ -63,7 +65,7 @@ bool NodesView::receives(std::size_t node) const {
 std::string NodesView::obstacle(std::size_t node) const {
     const NodeView& seen = nodes[node];
     if (seen.doubled) return "two processes use its identity";
-    if (seen.foreign) return "incompatible release";
+    if (seen.is_incompatible()) return "incompatible release";
     if (!seen.heard) return "unresponsive";
     if (seen.readiness && !seen.readiness->can_sign()) return seen.readiness->describe();
     if (!receives(node)) return "it does not receive the messages of " + name_of_node(me);
@@ -118,6 +120,7 @@ std::string mismatch_of(const NodesView& view, std::size_t node) {
     const NodeView& other = view.nodes[node];
     if (other.foreign)
         return name_of_node(node) + " runs a release of Holdfast with a different frame format: upgrade the older node";
+    if (other.is_incompatible()) return describe_unsupported_release(name_of_node(node), other.version);
     const std::size_t ours = view.nodes[view.me].quorum;
     if (other.quorum == 0 || other.quorum == ours) return "";
     return name_of_node(node) + " uses a consensus quorum of " + std::to_string(other.quorum) + ", but this node uses " +

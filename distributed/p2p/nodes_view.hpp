@@ -13,6 +13,7 @@
 
 #include "distributed/participation.hpp"
 #include "distributed/readiness.hpp"
+#include "shared/base/release.hpp"
 #include "shared/base/result.hpp"
 #include "shared/base/time.hpp"
 #include "shared/base/types.hpp"
@@ -36,7 +37,7 @@ struct NodeView {
     std::set<std::uint16_t> reaches{};  // as it reports
     std::size_t quorum{0};              // its QBFT quorum; 0 until it was heard
     bool outbound_only{false};          // we cannot connect to it; it polls us for its frames
-    // Empty if the node runs a release that reports neither.
+    // Empty until its status has arrived.
     std::optional<Readiness> readiness{};
     std::optional<std::set<std::uint16_t>> hears{};
     bool idle{false};  // see ParticipationLog::is_idle()
@@ -46,6 +47,7 @@ struct NodeView {
     bool other_fee_recipients{false};
     friend bool operator==(const NodeView&, const NodeView&) = default;
 
+    [[nodiscard]] bool is_incompatible() const { return foreign || (heard && is_unsupported_release(version)); }
     // The measured offset is uncertain by half the round trip.
     [[nodiscard]] bool clock_is_off() const {
         return clock_ahead && std::chrono::abs(*clock_ahead) >= kClockOffsetWarning + round_trip.value_or(Duration{}) / 2;

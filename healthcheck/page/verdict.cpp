@@ -274,11 +274,7 @@ VerdictLine failover_line(const StatusDocument& status) {
     if (health.on_duty && cut_off && !health.paused) return {false, too_few_protectors_text(status)};
     if (step_of(status.decision_if_stuck) != Step::kMove) return {false, refusal_text(status)};
     if (std::string loss = loss_after_failover(status); !loss.empty()) return {false, std::move(loss)};
-    // A secondary before 0.3.0 does not report its pause.
-    const bool may_be_paused =
-        health.on_duty && !status.peer && status.other && status.other->redundancy == Redundancy::kUnknown;
-    return {true, "ready: " + name_standby(status) + " can take over" +
-                      (may_be_paused ? ", unless holdfast status shows a pause there" : "")};
+    return {true, "ready: " + name_standby(status) + " can take over"};
 }
 
 std::optional<Problem> cause_of(const StatusDocument& status) {

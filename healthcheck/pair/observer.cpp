@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "healthcheck/pair/older_peers.hpp"
-
 namespace holdfast::healthcheck {
 
 namespace {
@@ -21,6 +19,11 @@ bool has_outdated_settings(const std::vector<CheckState>& primary, const std::ve
 }
 
 std::size_t excess(std::size_t count, std::size_t over) { return count - std::min(count, over); }
+
+// Until both instances know which of their keys have duties, all keys are compared.
+validator::KeyCounts all_keys_of(const Configuration& configuration, const validator::Progress& progress) {
+    return {configuration.key_count, progress.signable_keys, progress.waiting_keys};
+}
 
 }  // namespace
 
@@ -79,9 +82,8 @@ std::size_t PairObserver::keys_missing(const Configuration& polled) const {
 PairObserver::SignableKeys PairObserver::count_keys(const validator::Progress& ours, const HealthDocument& polled) const {
     const Configuration& theirs = polled.configuration;
     const bool by_duties = ours.duty_keys && peer_duty_keys_;
-    const validator::KeyCounts here = by_duties ? *ours.duty_keys : older_peers::all_keys(configuration_, ours);
-    const validator::KeyCounts there =
-        by_duties ? *peer_duty_keys_ : older_peers::all_keys(theirs, polled.performance->progress);
+    const validator::KeyCounts here = by_duties ? *ours.duty_keys : all_keys_of(configuration_, ours);
+    const validator::KeyCounts there = by_duties ? *peer_duty_keys_ : all_keys_of(theirs, polled.performance->progress);
     const std::size_t more_here = excess(here.loaded, there.loaded);
     const std::size_t more_there = excess(there.loaded, here.loaded);
     // Until we know which keys are disabled there, any of our additional ones may be.

@@ -26,7 +26,7 @@ public:
     // The last document was unusable, so the next response must have one.
     void forget() { *this = {}; }
 
-    // Empty if the other side is an older release.
+    // Empty until a response has had one.
     [[nodiscard]] const std::optional<PairReport>& report() const { return report_; }
     // The other side has the report of the last request.
     [[nodiscard]] bool delivered() const { return acknowledged_ == sent_; }

@@ -124,7 +124,7 @@ Reason decide(const PairView& view) {
     if (view.branch_chosen || active.accepted) return kChosenBranch;
     if (acts && standby.accepted) return kAcceptedBranch;
     if (deficit == Deficit::Kind::kBlocks && !across) return kBehind;
-    // No earlier move outweighs a stuck node. The instance on duty acts too, because a standby of 0.4.0 may not.
+    // No earlier move outweighs a stuck node. The instance on duty acts too, because the standby may not.
     const bool stuck = active.far_behind && active.deficit.kind == Deficit::Kind::kBlocks;
     if (stuck && (acts || (own.on_duty && view.informed)) && in_force(Rule::kFarBehindAlwaysMovesDuty)) return kBehind;
     if (across && !(standby.has_newer_head && (past.may_try || past.last_try_on_one_branch))) return kBranchBackoff;

@@ -333,6 +333,7 @@ private:
 };
 
 std::optional<Code> fault_of(const protection::MemberStatus& member, bool others_have_spare) {
+    if (member.unsupported_release) return Code::kUnsupportedRelease;
     if (member.votes() && member.slow_clock) return Code::kProtectorClockWrong;
     if (member.votes()) return member.dissents ? std::optional{Code::kProtectorWouldRefuse} : std::nullopt;
     if (member.decides() && (member.attests_from || member.proposes_from)) return Code::kProtectorWaits;

@@ -5,7 +5,6 @@
 
 #include "healthcheck/fork_gap.hpp"
 #include "healthcheck/other_instance.hpp"
-#include "healthcheck/pair/older_peers.hpp"
 #include "healthcheck/problems/deadline.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "shared/base/time_text.hpp"
@@ -59,25 +58,12 @@ private:
         problem.id = status_.health.on_duty ? "standby" : "peer";
     }
 
-    // Releases up to 0.4.0 send only their checks.
-    [[nodiscard]] std::vector<Problem> reported() const {
-        if (status_.other_problems) return *status_.other_problems;
-        if (!summary_) return {};
-        std::vector<Problem> problems = find_check_problems(summary_->checks, summary_->on_duty, status_.now);
-        for (Problem& problem : problems) {
-            if (!row_of(problem.code).shared) problem.machine = machine_;
-        }
-        return problems;
-    }
-
     void add_reported() {
-        std::vector<Problem> others = reported();
+        std::vector<Problem> others = status_.other_problems.value_or(std::vector<Problem>{});
         if (status_.other_problems) name_broken_links(others);
         for (Problem& problem : others) {
             // The protectors relay a hold with its whole description.
             if (problem.code == Code::kChainSplit && !other_hold_of(status_).empty()) continue;
-            // If that is its only difference, add_fork_gap() reports it.
-            if (problem.code == Code::kSettingsDiffer && problem.detail.starts_with(older_peers::kLastForkDifference)) continue;
             // It may not know yet that it is one of a pair.
             const bool of_protector = id_of(problem) == row_of(Code::kProtectorDown).id;
             if (problem.machine.empty() && !row_of(problem.code).shared && !of_protector) problem.machine = machine_;

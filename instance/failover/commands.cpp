@@ -86,15 +86,13 @@ healthcheck::CommandText Commands::for_primary(Command command) const {
     if (state.paused_until)
         text.limit = std::max(std::chrono::ceil<std::chrono::seconds>(*state.paused_until - driver_.clock().now()),
                               std::chrono::seconds{1});
-    // Earlier releases reject the field.
-    if (peer_->document().health && peer_->document().health->pause_version) text.version = state.pause_version;
+    text.version = state.pause_version;
     return text;
 }
 
 std::string Commands::answer(Command command) const {
     const bool primary = part_ == Part::kPrimary;
-    const std::string alone =
-        primary ? "; a secondary applies it at its next poll. If it runs a version before 0.3.0, repeat the command there" : "";
+    const std::string alone = primary ? "; a secondary applies it at its next poll" : "";
     switch (command) {
         case Command::kFailover: return "the primary drains, then the secondary takes duty";
         case Command::kForceFailover: return "the secondary takes duty now";

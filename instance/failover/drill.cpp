@@ -64,21 +64,14 @@ Result<std::optional<DrillVote>> read_vote(const Json::Value& document, Slot slo
     return std::optional<DrillVote>{};
 }
 
-// 0.2.0+5114cf6 also counts halted keys as due.
-bool counts_halted_keys(const std::string& status) {
-    const Result<Json::Value> document = parse_object(status);
-    return document && text_in(part(document.value(), "configuration"), "build").starts_with("5114cf6");
-}
-
-std::string note_on(const std::optional<DrillVote>& ours, const std::optional<DrillVote>& primary, const std::string& status) {
+std::string note_on(const std::optional<DrillVote>& ours, const std::optional<DrillVote>& primary) {
     if (!ours && !primary) return "no duty in this slot";
     if (!ours) return "the secondary decided nothing in this slot";
     if (!primary) return "the primary did nothing in this slot";
     if (ours->head.empty()) return "the secondary decided no attestation";
     if (primary->head.empty()) return "the primary decided no attestation";
     if (!ours->same_vote(*primary)) return "the attestation differs from the primary's";
-    const bool same_count = ours->due == primary->due || (ours->due == primary->attested && counts_halted_keys(status));
-    return same_count ? "" : "the number of duties differs from the primary's";
+    return ours->due == primary->due ? "" : "the number of duties differs from the primary's";
 }
 
 struct Compared {
@@ -94,8 +87,8 @@ struct Compared {
     }
 };
 
-// Compares what both would attest. Returns nothing if the primary offers no preview: 0.3.0 and earlier respond with 409, and a
-// listener that accepts no drills with 403 or 404.
+// Compares what both would attest. Returns nothing if the primary offers no preview: a listener that accepts no drills responds
+// with 403 or 404.
 Task<std::optional<Compared>> compare_previews(const DrillSources& sources, Slot slot) {
     net::HttpRequest request;
     request.url = sources.peer.document().url + "/v1/drill?preview=" + to_string(slot);
@@ -122,7 +115,7 @@ Task<std::optional<Compared>> compare_previews(const DrillSources& sources, Slot
         co_return compared;
     }
     compared.ours = vote_for(ours.value());
-    compared.note = note_on(compared.ours, compared.primary, "");
+    compared.note = note_on(compared.ours, compared.primary);
     compared.same = compared.note.empty();
     co_return compared;
 }
@@ -157,7 +150,7 @@ Compared compare(std::optional<DrillVote> ours, const Result<std::string>& statu
         return compared;
     }
     compared.primary = std::move(primary).value();
-    compared.note = note_on(compared.ours, compared.primary, status.value());
+    compared.note = note_on(compared.ours, compared.primary);
     compared.same = compared.note.empty() || (!compared.ours && !compared.primary);
     return compared;
 }

@@ -22,7 +22,7 @@ constexpr Duration kConnectAgain = std::chrono::milliseconds{100};
 // A process that ends closes its connections one after the other: for a moment it neither answers nor refuses.
 constexpr Duration kAskAgainFirst = std::chrono::milliseconds{5};
 constexpr Duration kAskAgainLast = std::chrono::milliseconds{160};
-// Versions that have no /v1/presence: polls alone must do.
+// After an attempt that delivered nothing, for example through a proxy. Polls alone must do meanwhile.
 constexpr Duration kConnectAgainInVain = std::chrono::seconds{10};
 
 // "message" of an answer to a command, good or bad; empty if there is none.

@@ -37,7 +37,7 @@ Task<Result<void>> PeerEvidence::exchange(std::string primary_url) {
         co_await http_.send(std::move(request), clock_.steady() + kEvidenceExchangeTimeout);
     if (!response) co_return response.error();
     if (response.value().status == 404)
-        co_return failure(ErrorCode::kNotFound, "it is an older release, or --primary is not its --control-listen address");
+        co_return failure(ErrorCode::kNotFound, "--primary is not its --control-listen address");
     if (!response.value().ok()) co_return failure(ErrorCode::kRefused, "status " + std::to_string(response.value().status));
     const Result<validator::EvidenceMessage> message = validator::parse_evidence_message(response.value().body);
     if (!message) co_return message.error();

@@ -34,7 +34,6 @@ void write_alarms_in_effect(JsonWriter& json, const Manager& manager) {
                 json.member("origin", stored.contains(name) ? "holdfast_set" : otherwise);
             });
         }
-        json.member("ignored_by", manager.partner_without_alarms());
     });
 }
 

@@ -7,6 +7,7 @@
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/release.hpp"
 #include "shared/protection/cluster.hpp"
 
 namespace holdfast::keymanager {
@@ -51,16 +52,14 @@ Task<Result<void>> KeySync::begin(bool listens) {
     co_return success();
 }
 
-Result<KeySync::Envelope> KeySync::parse(const PairingKey& own, std::string text) {
+Result<KeySync::Envelope> KeySync::parse(const PairingKey& own, const std::string& text) {
     HOLDFAST_TRY(const Json::Value object, parse_object(text));
     Envelope envelope;
     envelope.sender.name = text_in(object, "from");
     if (!protection::good_name(envelope.sender.name))
         return failure(ErrorCode::kMalformed, "from: expected an instance's name");
-    if (!object.isMember("pairing_key")) {
-        envelope.message = std::move(text);
-        return envelope;
-    }
+    if (!object.isMember("pairing_key"))
+        return failure(ErrorCode::kUnsupportedRelease, describe_unsupported_release(envelope.sender.name));
     HOLDFAST_TRY(envelope.sender.key, parse_pairing_key(text_in(object, "pairing_key")));
     envelope.has_changes = bool_in(object, "has_changes");
     // A message for the key of a replaced machine counts as a greeting.
@@ -73,11 +72,11 @@ Result<KeySync::Envelope> KeySync::parse(const PairingKey& own, std::string text
 Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token, bool is_response) {
     if (!key_) co_return no_pairing_key();
     const ManagerDependencies& deps = manager_.dependencies();
-    auto work = [key = key_, text = std::move(text), store = manager_.files().folder()]() mutable {
-        return std::pair{parse(*key, std::move(text)), approved_pairing_keys(store)};
+    auto work = [key = key_, text = std::move(text), store = manager_.files().folder()] {
+        return std::pair{parse(*key, text), approved_pairing_keys(store)};
     };
     std::pair<Result<Envelope>, std::vector<std::string>> read = co_await deps.workers.run(std::move(work));
-    if (!read.first) co_return read.first.error();
+    if (!read.first) co_return note_unsupported(read.first.error());
     Contact& sender = read.first.value().sender;
     sender.has_token = has_token;
     sender.is_configured = is_response;
@@ -90,9 +89,8 @@ Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token, 
     const Admission admission = admit(manager_.key_registry(), sender, facts);
     if (admission == Admission::kRefuse) {
         // The sender's key is not shown, so that the operator takes it from the machine that should have it.
-        const std::string advice = sender.key.empty() ? "upgrade " + sender.name
-                                                      : "run `holdfast keys pair` on " + sender.name +
-                                                            ", and the command that it prints on " + deps.instance;
+        const std::string advice =
+            "run `holdfast keys pair` on " + sender.name + ", and the command that it prints on " + deps.instance;
         refusal_ = deps.instance + " is not paired with " + sender.name + " and refuses to synchronise keys with it. If " +
                    sender.name + " is your new or replaced machine, " + advice +
                    "; otherwise an instance certificate was stolen";
@@ -108,15 +106,10 @@ Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token, 
 Task<Result<void>> KeySync::record(Contact sender, Admission admission) {
     if (admission == Admission::kPaired) co_return success();
     PairingRecord pairing = manager_.key_registry().pairing();
-    if (admission == Admission::kPair) {
-        // Only one partner is trusted, so the key of a replaced machine is revoked whatever its name was.
-        pairing.keys = {{sender.name, sender.key}};
-        pairing.older.clear();
-    } else if (!pairing.older.insert(sender.name).second) {
-        co_return success();
-    }
+    // Only one partner is trusted, so the key of a replaced machine is revoked whatever its name was.
+    pairing.keys = {{sender.name, sender.key}};
     const Result<void> saved = co_await manager_.set_pairing(std::move(pairing));
-    if (!saved || admission != Admission::kPair) co_return saved;
+    if (!saved) co_return saved;
     log_info("Paired with {}, whose pairing key is {}", sender.name, sender.key);
     refusal_.clear();
     auto clean = [store = manager_.files().folder(), key = sender.key] {
@@ -132,13 +125,7 @@ std::string KeySync::greeting() const {
     text.object([&] {
         text.member("from", manager_.dependencies().instance);
         text.member("pairing_key", key_->public_key());
-        text.member("run", manager_.dependencies().run);
         text.member("has_changes", manager_.key_registry().changes() > 0);
-        text.decimal("upto", 0);
-        text.member("known_run", "");
-        text.decimal("known", 0);
-        text.array("keys", [] {});
-        text.array("settings", [] {});
     });
     return text.take_line();
 }
@@ -146,7 +133,7 @@ std::string KeySync::greeting() const {
 Task<Result<std::string>> KeySync::write_message(Contact to) {
     std::string name = to.name;
     Result<std::string> message = co_await manager_.write_sync_message(std::move(name));
-    if (!message || to.key.empty()) co_return message;
+    if (!message) co_return message;
     auto work = [key = key_, to = to.key, message = std::move(message).value()] { return key->encrypt(to, message); };
     const Result<std::string> encrypted = co_await manager_.dependencies().workers.run(std::move(work));
     if (!encrypted) co_return encrypted.error();
@@ -168,7 +155,7 @@ Task<Result<std::string>> KeySync::respond(std::string request, bool has_token) 
     greetings_ = is_new && envelope.value().has_changes ? greetings_ + 1 : 0;
     if (!message) co_return greeting();
     const Result<Manager::SyncResult> read = co_await manager_.read_sync_message(std::move(*message));
-    if (!read) co_return read.error();
+    if (!read) co_return note_unsupported(read.error());
     Contact to = std::move(envelope.value().sender);
     to.name = read.value().from;
     co_return co_await write_message(std::move(to));
@@ -178,10 +165,7 @@ Task<Result<std::string>> KeySync::write_request() {
     if (!key_) co_return no_pairing_key();
     std::optional<Contact> primary = std::exchange(primary_, std::nullopt);
     if (!primary) co_return greeting();
-    const bool is_older = primary->key.empty();
-    Result<std::string> request = co_await write_message(std::move(*primary));
-    if (request && is_older) request.value().insert(1, R"("pairing_key":")" + key_->public_key() + R"(",)");
-    co_return request;
+    co_return co_await write_message(std::move(*primary));
 }
 
 Task<Result<bool>> KeySync::read_response(std::string response, bool has_token) {
@@ -191,11 +175,18 @@ Task<Result<bool>> KeySync::read_response(std::string response, bool has_token) 
     bool reply_now = true;
     if (message) {
         const Result<Manager::SyncResult> read = co_await manager_.read_sync_message(std::move(*message));
-        if (!read) co_return read.error();
+        if (!read) co_return note_unsupported(read.error());
         reply_now = read.value().reply_now;
     }
     primary_ = std::move(envelope.value().sender);
     co_return reply_now;
+}
+
+Error KeySync::note_unsupported(Error error) {
+    if (error.code != ErrorCode::kUnsupportedRelease) return error;
+    refusal_ = error.message;
+    refused_at_ = manager_.dependencies().clock.steady();
+    return failure(ErrorCode::kRefused, refusal_);
 }
 
 std::string KeySync::refusal() const {

@@ -1,10 +1,7 @@
 // The envelope of key sync (manager_sync.cpp has the content). The secondary sends requests, and the primary responds.
 //
-//   greeting   "from" and "pairing_key", with the fields of a message without changes. It exchanges the public pairing keys,
-//              and an older version responds to it as to any other message
+//   greeting   "from", "pairing_key" and "has_changes". It exchanges the public pairing keys
 //   encrypted  "from", "pairing_key", the recipient's key in "to", and the message in "encrypted"
-//   plain      the message itself, to and from an older version. A request also has "pairing_key", so that the primary treats
-//              it as a greeting once it is upgraded
 //
 // pairing.hpp decides whose messages are accepted. I/O thread only.
 #pragma once
@@ -30,7 +27,7 @@ public:
     Task<Result<void>> begin(bool listens);
 
     // `has_token`: the connection is authenticated with the Keymanager token instead of certificates. Both return kRefused for
-    // a sender that is not paired, and kMalformed for an invalid message.
+    // a sender that is not paired or too old, and kMalformed for an invalid message.
     Task<Result<std::string>> respond(std::string request, bool has_token);
     // Returns whether the next request should follow at once.
     Task<Result<bool>> read_response(std::string response, bool has_token);
@@ -56,11 +53,13 @@ private:
     SteadyTime refused_at_{};
     std::size_t greetings_{0};  // in a row, from a new partner that has changes
 
-    static Result<Envelope> parse(const PairingKey& own, std::string text);
+    static Result<Envelope> parse(const PairingKey& own, const std::string& text);
     // Parses the text, and admits or refuses its sender.
     Task<Result<Envelope>> open(std::string text, bool has_token, bool is_response);
     Task<Result<void>> record(Contact sender, Admission admission);
     Task<Result<std::string>> write_message(Contact to);
+    // Turns kUnsupportedRelease into a refusal, and returns other errors unchanged.
+    [[nodiscard]] Error note_unsupported(Error error);
     [[nodiscard]] std::string greeting() const;
 };
 

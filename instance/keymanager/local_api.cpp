@@ -63,17 +63,7 @@ struct LocalApi::SettingsChange {
     BuilderList builders{};
 };
 
-// Such a version would take the keys, but not their settings.
-Result<void> LocalApi::check_partner_version() const {
-    for (const std::string& name : manager_.key_registry().pairing().older) {
-        if (manager_.dependencies().retired.contains(name)) continue;
-        return failure(ErrorCode::kRefused, "nothing was changed: " + name + " runs an earlier version; upgrade it first");
-    }
-    return success();
-}
-
 Task<Result<LocalApi::Report>> LocalApi::add_keys(std::string body) {
-    HOLDFAST_CO_TRY(check_partner_version());
     auto parse = [text = std::move(body)]() mutable {
         auto parsed = std::make_unique<Result<KeystoresRequest>>(parse_keystores_with_settings(text));
         OPENSSL_cleanse(text.data(), text.size());
@@ -271,7 +261,6 @@ Task<Result<LocalApi::Report>> LocalApi::change_alarms(AlarmChange change) {
 }
 
 Task<Result<LocalApi::Report>> LocalApi::change_settings(std::string body) {
-    HOLDFAST_CO_TRY(check_partner_version());
     const Result<Json::Value> object = parse_object(body);
     if (!object) co_return object.error();
     if (object.value().isMember("alarms")) {

@@ -27,7 +27,6 @@ private:
     const duties::ValidatorRegistry& registry_;
     bool is_dv_node_;
 
-    [[nodiscard]] Result<void> check_partner_version() const;
     Task<Result<Report>> add_keys(std::string body);
     Task<Result<Report>> delete_keys(std::string body);
     [[nodiscard]] Result<SettingsChange> parse_change(const Json::Value& object) const;

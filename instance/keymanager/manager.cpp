@@ -631,8 +631,6 @@ Task<Result<void>> Manager::set_setting(PublicKey key, Setting setting, signing:
 // An unchanged value is written too: the other instance may have changed it meanwhile, and this change is the later one.
 Task<Result<bool>> Manager::set_settings(std::vector<PublicKey> keys, std::vector<Setting> settings,
                                          signing::KeySettings choice) {
-    const Result<void> in_contact = co_await hear_from_older_partners();
-    HOLDFAST_CO_TRY(in_contact);
     bool changed = false;
     for (const PublicKey& key : keys) {
         const signing::KeySettings before = key_registry_.choice(key);

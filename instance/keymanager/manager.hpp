@@ -101,15 +101,12 @@ public:
     Task<Deletion> remove(std::vector<std::string> keys, bool remote);
     // The same for keys of any source, also those of the key folder and of remote signers.
     Task<Deletion> remove_from_any_source(std::vector<std::string> keys);
-    // Stores one of a key's settings, taken from `choice`. It is on disk when this returns. kUnavailable, and no change, while
-    // the other instance is of an older version and out of contact: it could not order its next change after this one.
+    // Stores one of a key's settings, taken from `choice`. It is on disk when this returns.
     Task<Result<void>> set_setting(PublicKey key, Setting setting, signing::KeySettings choice);
     // The same for several keys and settings at once. Returns whether a stored value has changed.
     Task<Result<bool>> set_settings(std::vector<PublicKey> keys, std::vector<Setting> settings, signing::KeySettings choice);
     // Stores alarm settings. They are on disk when this returns. Returns whether a stored value has changed.
     Task<Result<bool>> set_alarms(AlarmChange change);
-    // The name of a partner whose version ignores the stored alarm settings; empty if there is no such partner or setting.
-    [[nodiscard]] std::string partner_without_alarms() const;
     // Each sync message carries the sender's latest value.
     void share_fees(instance::AnnouncedFees fees) { own_fees_ = std::move(fees); }
     [[nodiscard]] const std::optional<instance::AnnouncedFees>& fees_of_partner() const { return partner_fees_; }
@@ -158,7 +155,6 @@ private:
         std::string run{};                          // from its last message
         std::uint64_t seen{0};                      // we have all its changes up to this one
         std::uint64_t confirmed{0};                 // it has all of ours up to this one
-        std::uint64_t messages{0};                  // received from it
         bool synchronized{false};                   // no more of its changes follow
         std::optional<FollowedSources> followed{};  // as stored in this run
     };
@@ -186,7 +182,6 @@ private:
     ManagerHooks hooks_;
     KeyRegistry key_registry_;
     std::map<std::string, Partner> partners_;
-    std::string partner_without_alarms_;  // the sender of the last message, if that had no alarm settings
     std::optional<instance::AnnouncedFees> own_fees_;
     std::optional<instance::AnnouncedFees> partner_fees_;
     std::vector<PublicKey> unlisted_;
@@ -232,8 +227,6 @@ private:
     Task<void> refuse_keys_in_use_elsewhere(std::shared_ptr<DeleteRequest> request);
     Task<void> erase_requested_keys(std::shared_ptr<DeleteRequest> request, bool remote);
 
-    // Waits for the next message of each partner of an older version.
-    Task<Result<void>> hear_from_older_partners();
     Task<Result<bool>> apply_keys(std::shared_ptr<SyncMessage> update);
     static std::unique_ptr<Result<SyncMessage>> parse_sync_message(const std::string& text);
     Task<void> store_followed(std::shared_ptr<SyncMessage> update);

@@ -9,6 +9,7 @@
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/release.hpp"
 #include "shared/protection/cluster.hpp"
 
 namespace holdfast::keymanager {
@@ -17,8 +18,6 @@ namespace {
 
 // A message with this many keys is smaller than 1 MiB.
 constexpr std::size_t kRowsMax = 500;
-// Between an older version and any other, messages are exchanged every second.
-constexpr Duration kContactTimeout = std::chrono::seconds{5};
 
 }  // namespace
 
@@ -32,9 +31,9 @@ struct Manager::SyncMessage {
     std::vector<std::pair<PublicKey, KeyRow>> keys;
     std::vector<std::pair<PublicKey, ChoiceRow>> choices;
     std::map<PublicKey, DecryptedKey> opened;  // the local keys among `keys` that are in use
-    std::optional<StoredAlarms> alarms;        // all of them, in every message; none from versions that ignore them
+    StoredAlarms alarms;                       // all of them, in every message
     std::optional<instance::AnnouncedFees> fees;
-    std::optional<FollowedSources> followed;  // none from versions that do not send them
+    std::optional<FollowedSources> followed;  // none if the sender has no hook for them
 };
 
 Task<Result<std::string>> Manager::write_sync_message(std::string to) {
@@ -128,33 +127,16 @@ std::unique_ptr<Result<Manager::SyncMessage>> Manager::parse_sync_message(const 
             HOLDFAST_TRY(auto row, read_choice_row(one));
             update.choices.push_back(std::move(row));
         }
-        if (object.isMember("alarms")) {
-            HOLDFAST_TRY(update.alarms, StoredAlarms::read(object["alarms"]));
-        }
+        // Messages have no version, but from 0.5.0 on they always have this field.
+        if (!object.isMember("alarms"))
+            return failure(ErrorCode::kUnsupportedRelease, describe_unsupported_release(update.from));
+        HOLDFAST_TRY(update.alarms, StoredAlarms::read(object["alarms"]));
         if (const Json::Value& fees = object["announced_fees"]; fees.isObject())
             update.fees = instance::AnnouncedFees{text_in(fees, "digest"), number_in(fees, "number")};
         if (object.isMember("followed")) update.followed = read_followed_sources(object["followed"]);
         return update;
     };
     return std::make_unique<Result<SyncMessage>>(parse());
-}
-
-Task<Result<void>> Manager::hear_from_older_partners() {
-    const SteadyTime deadline = deps_.clock.steady() + kContactTimeout;
-    const std::set<std::string> older = key_registry_.pairing().older;
-    for (const std::string& name : older) {
-        if (deps_.retired.contains(name)) continue;
-        const auto messages = [this, &name] { return partners_.contains(name) ? partners_.at(name).messages : 0; };
-        const std::uint64_t before = messages();
-        bool in_time = true;
-        while (messages() == before && in_time) in_time = co_await changed_.wait_until(deps_.clock, deadline);
-        if (messages() != before) continue;
-        co_return failure(ErrorCode::kUnavailable,
-                          "nothing was changed: the instance " + name +
-                              " has an older version and is out of contact, so a later change there would be lost. Start or "
-                              "upgrade it, or list it in --keymanager-retired");
-    }
-    co_return success();
 }
 
 Task<std::map<std::string, bool>> Manager::wait_for_partners() {
@@ -176,10 +158,6 @@ bool Manager::has_partner() const {
     return std::ranges::any_of(key_registry_.partners(), [this](const std::string& name) {
         return !deps_.retired.contains(name) && name != healthcheck::kTemporaryStandby;
     });
-}
-
-std::string Manager::partner_without_alarms() const {
-    return key_registry_.alarms().values().empty() ? std::string{} : partner_without_alarms_;
 }
 
 bool Manager::is_synchronized() const {
@@ -283,8 +261,7 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
     if (!keys) co_return keys.error();
     bool choices = false;
     for (const auto& [key, row] : update->choices) choices = key_registry_.merge(key, row, update->from) || choices;
-    if (update->alarms) choices = key_registry_.merge(*update->alarms) || choices;
-    partner_without_alarms_ = update->alarms ? std::string{} : update->from;
+    choices = key_registry_.merge(update->alarms) || choices;
     partner_fees_ = update->fees;
     // Only a message that knows this run has all rows that a restart may have lost.
     const bool synchronized = update->known_run == deps_.run && !restarted && !update->more;
@@ -296,7 +273,6 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
     }
     co_await store_followed(update);
     Partner& partner = partners_[update->from];
-    ++partner.messages;
     partner.synchronized = synchronized;
     partner.run = update->run;
     partner.seen = update->upto;

@@ -13,7 +13,7 @@ namespace holdfast::keymanager {
 // The other side of a key sync exchange, as its message describes it.
 struct Contact {
     std::string name{};
-    std::string key{};          // its public pairing key; empty for an older version
+    std::string key{};          // its public pairing key
     bool has_token{false};      // both sides have the Keymanager token, which already gives access to the keys
     bool is_configured{false};  // we connected to it, at the address in --primary
 };
@@ -25,9 +25,8 @@ struct PairingFacts {
 };
 
 enum class Admission : std::uint8_t {
-    kPaired,       // its key is recorded
-    kPair,         // record its key
-    kUnencrypted,  // an older version, with which we exchange messages as it expects them
+    kPaired,  // its key is recorded
+    kPair,    // record its key
     kRefuse,
 };
 

@@ -75,8 +75,7 @@ Task<Result<void>> HttpProtectors::record_deletions(std::map<PublicKey, WallTime
     protection::HaltExchangeRequest request{head, {}, {}};
     request.records.push_back(std::move(record));
     protection::AdminCall<bool> call;
-    // Older protectors lack the route.
-    call.requests.push_back({.method = "POST", .path = "/v1/halts/exchange", .body = render(request), .may_be_absent = true});
+    call.requests.push_back({.method = "POST", .path = "/v1/halts/exchange", .body = render(request)});
     call.read = [](const std::string&, std::size_t, std::string_view, bool&) -> Result<void> { return success(); };
     protection::CallOptions options{.timeout = kLimit, .quorum_suffices = true};
     const auto replies = co_await client_.send(std::move(call), std::move(options));

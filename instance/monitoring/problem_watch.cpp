@@ -8,6 +8,7 @@
 #include "healthcheck/problems/own_problems.hpp"
 #include "healthcheck/problems/problem_list.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/release.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/validator/split/hold_file.hpp"
 
@@ -84,6 +85,11 @@ Task<void> ProblemWatch::report_failed_start(bool restarts) {
 void ProblemWatch::on_report(const healthcheck::PairReport& report) {
     notifications_.on_report(report);
     others_ = report.problems;
+    // A secondary's report has no version, but from 0.5.0 on it always has the list.
+    if (report.poller && !others_) {
+        others_.emplace().push_back(
+            {.code = health::ProblemCode::kUnsupportedRelease, .detail = describe_unsupported_release("the secondary")});
+    }
     other_heard_ = clock_.steady();
 }
 

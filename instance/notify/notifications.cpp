@@ -62,7 +62,6 @@ void Notifications::start(TaskGroup& tasks, WorkerPool& workers, std::string pat
 
 NotificationRecord Notifications::stored_record() const {
     NotificationRecord record = events_.record();
-    record.current.clear();
     record.summaries = 0;
     record.failing_since = failing_since_;
     return record;

@@ -38,7 +38,6 @@ void notification_record_fields(json::Fields& fields, NotificationRecord& record
     fields.omit_empty("summaries", record.summaries);
     fields.omit_empty("activations", record.activations);
     fields.omit_empty("exits", record.exits);
-    fields.omit_empty("current", record.current, kAlertIdsJson);
     fields.omit_empty("delivered", record.delivered);
 }
 constexpr json::Object kNotificationRecordJson{notification_record_fields,

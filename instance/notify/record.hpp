@@ -28,16 +28,15 @@ struct Warning {
 };
 
 struct NotificationRecord {
-    // Delivered warnings whose all-clear has not been delivered. Nothing from releases up to 0.4.0.
+    // Delivered warnings whose all-clear has not been delivered. Nothing in files of releases up to 0.4.0.
     std::optional<std::vector<Warning>> warnings{};
     std::vector<FaultId> resolved{};  // the latest ones whose all-clear has been delivered
-    AlertIds open{};                  // `warnings`, for those releases
+    AlertIds open{};                  // `warnings` in their form; 0.5.0 requires the field
     // The epochs up to which validators' activations and exits need no further notification.
     std::optional<Epoch> activations{};
     std::optional<Epoch> exits{};
     std::optional<WallTime> failing_since{};  // the first of the starts that have failed since the last good one
-    // These three are not stored.
-    AlertIds current{};          // the problems that exist, notified or not
+    // These two are not stored.
     bool delivered{false};       // the receivers have accepted everything
     std::uint64_t summaries{0};  // delivered by this process
     friend bool operator==(const NotificationRecord&, const NotificationRecord&) = default;

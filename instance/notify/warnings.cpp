@@ -206,10 +206,7 @@ bool Warnings::is_part_of_boot(const Problem& problem, const Fault& fault, Stead
 }
 
 bool Warnings::is_covered(const Problem& problem, SteadyTime now) const {
-    const bool by_older_release = hears_other(now) && !other_.warnings && other_.delivered &&
-                                  other_.open.contains(released_id_of(problem, event_of(problem)));
-    return by_older_release ||
-           std::ranges::any_of(faults_, [&](const Fault& one) { return is_part_of_boot(problem, one, now); });
+    return std::ranges::any_of(faults_, [&](const Fault& one) { return is_part_of_boot(problem, one, now); });
 }
 
 Notification Warnings::warn(const Problem& problem, const StatusDocument& status, bool took_over) {
@@ -326,10 +323,6 @@ std::vector<Notification> Warnings::update(const StatusDocument& status) {
     waited_ = std::exchange(waiting_, {});
     has_started_ = !status.facts.start;
     std::erase_if(ended_, [&status](const auto& one) { return status.steady_now - one.second > kEndRemembered; });
-    current_.clear();
-    for (const Problem& problem : status.problems) {
-        if (is_fault(problem)) current_.insert(released_id_of(problem, event_of(problem)));
-    }
     std::vector<Notification> messages;
     add_warnings(status, messages);
     add_all_clears(status, messages);
@@ -349,7 +342,6 @@ void Warnings::describe(NotificationRecord& record) const {
         record.open.insert(released_id_of(fault.delivered->problem, fault.delivered->event));
     }
     record.resolved = resolved_;
-    record.current = current_;
     record.summaries = summaries_;
 }
 

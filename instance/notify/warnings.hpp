@@ -65,7 +65,6 @@ private:
     std::vector<std::pair<healthcheck::Problem, SteadyTime>> ended_;  // recently, and when each was last present
     bool has_started_{false};
     std::set<FaultId> in_doubt_;
-    AlertIds current_;
     FaultId last_id_{0};
     std::uint64_t summaries_{0};
     NotificationRecord other_;

@@ -32,7 +32,6 @@ public:
 
     // `check`: the health check that says the same of a running instance.
     void add(Grade grade, std::string_view text, std::optional<health::Check> check = {}) {
-        // The `holdfast check` of 0.2.0 and earlier reads the tags.
         constexpr std::array kTags{"ok      ", "warning ", "WARNING ", "FAILED  "};
         constexpr std::array<std::string_view, 4> kResults{"ok", "warning", "warning", "failed"};
         *this << kTags.at(static_cast<std::size_t>(grade)) << text << "\n";

@@ -215,8 +215,6 @@ void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks) const {
             "the other instance has not confirmed the keys and settings of this one, and may use older ones after a takeover. "
             "Start it, and check that the secondary reaches the primary's control port";
     }
-    if (const std::string older = manager_.partner_without_alarms(); problem.empty() && !older.empty())
-        problem = older + " runs an earlier version, which ignores the alarm settings from `holdfast set`. Upgrade it";
     checks.push_back({health::Check::kKeymanager, problem.empty(), problem.empty() ? "no problems" : problem});
 }
 

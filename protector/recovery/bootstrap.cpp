@@ -9,6 +9,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/base/task_group.hpp"
+#include "shared/protection/release_check.hpp"
 
 namespace holdfast::protector {
 
@@ -112,6 +113,7 @@ Task<Result<PeerReport::State>> Bootstrap::state_of(protection::ClusterMember me
     }
     HOLDFAST_CO_TRY(const protection::StatusAnswer status, protection::parse_status_answer(sent.value().body));
     HOLDFAST_CO_TRY(check_node(member, status.node));
+    HOLDFAST_CO_TRY(protection::check_release(status));
     if (status.cluster != cluster_.id()) co_return foreign;
     if (header(kFoundedWithHeader) == start_id_) co_return State::kFounder;
     if (shows_history(status)) co_return State::kHistory;

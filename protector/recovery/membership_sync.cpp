@@ -7,6 +7,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/protection/messages.hpp"
+#include "shared/protection/release_check.hpp"
 #include "shared/protection/rules.hpp"
 #include "shared/protection/wire.hpp"
 
@@ -129,16 +130,12 @@ Task<Result<MemberRecords>> MembershipSync::fetch_records_in(const protection::C
     } else if (memory.before) {
         request.headers.push_back({std::string{kLeftHeader}, to_hex(memory.before->id())});
     }
-    const bool in_newest = cluster == succession.id();
-    const auto sent = co_await dependencies_.http.send(std::move(request), dependencies_.clock.steady() + kRecordsTime);
+    const SteadyTime deadline = dependencies_.clock.steady() + kRecordsTime;
+    const Result<bool> supported = co_await protection::confirm_release(dependencies_.http, member, deadline);
+    if (!supported) co_return supported.error();
+    const auto sent = co_await dependencies_.http.send(std::move(request), deadline);
     if (!sent) co_return sent.error();
     if (!sent.value().ok()) co_return not_ok(sent.value());
-    // An older version ignores the header. If it responds in the new cluster, it has left the previous one. If it responds in
-    // the previous cluster, it may still move to any other.
-    if (agreeing && !in_newest && !net::find_header(sent.value().headers, kNextHeader)) {
-        co_return failure(ErrorCode::kUnavailable,
-                          "it runs an older version, so it must also be started with the new cluster file");
-    }
     HOLDFAST_CO_TRY(auto records, protection::wire::decode_all_records(sent.value().body));
     HOLDFAST_CO_TRY(check_node(member, records.node));
     co_return records;

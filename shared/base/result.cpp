@@ -18,6 +18,7 @@ std::string_view to_string(ErrorCode code) {
         case ErrorCode::kIo: return "input/output error";
         case ErrorCode::kInternal: return "internal error";
         case ErrorCode::kNobodyThere: return "not listening";
+        case ErrorCode::kUnsupportedRelease: return "unsupported release";
     }
     return "unknown";
 }

@@ -28,6 +28,7 @@ enum class ErrorCode {
     kIo,                   // disk, socket or system call
     kInternal,             // should not happen
     kNobodyThere,          // nobody takes connections there: the other program isn't running, which silence does not prove
+    kUnsupportedRelease,   // the other program is too old; see release.hpp
 };
 // Whether the other side can't be reached, or said that it can't now: most don't care which.
 [[nodiscard]] constexpr bool is_unavailable(ErrorCode code) {

@@ -87,6 +87,7 @@ enum class ProblemCode : std::uint8_t {
     kValidatorsUnknown,
     kSettingsDiffer,
     kOtherCluster,
+    kUnsupportedRelease,
     kSettingsNotUpdated,
     kReplacementUnfinished,
     kEditNotLoaded,

@@ -55,7 +55,7 @@ Task<Result<HttpResponse>> TaggedClient::send(HttpClient& http, HttpRequest requ
         HttpRequest brief{.method = request.method, .url = std::string{without_query(request.url)}, .patient = request.patient};
         brief.headers.push_back({kHasHeader, has});
         Result<HttpResponse> response = co_await http.send(std::move(brief), deadline);
-        // A restarted or older server rejects it.
+        // A restarted server rejects it.
         if (!response || response.value().ok()) co_return expand(std::move(response), has, true);
     }
     request_ = std::move(content);
@@ -69,7 +69,7 @@ Result<HttpResponse> TaggedClient::expand(Result<HttpResponse> result, const std
     if (!result || !result.value().ok()) return result;
     HttpResponse& response = result.value();
     const std::optional<std::string_view> repeated = find_header(response.headers, kHasHeader);
-    if (!repeated && !was_short) return result;  // from an older server
+    if (!repeated && !was_short) return result;  // the server does not use tags on this route
     const bool unchanged = response.status == kUnchanged;
     if (repeated != has || (unchanged && !was_short))
         return failure(ErrorCode::kMalformed, "the response belongs to another request");

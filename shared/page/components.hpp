@@ -25,7 +25,7 @@ struct Problem {
     std::string machine{};    // where it is, such as "the witness"; empty if it concerns the whole installation
     bool consequence{false};  // another problem in the list explains it
     bool advisory{false};     // a warning about the setup, rather than a fault
-    std::string code{};       // these two are empty from releases up to 0.4.0
+    std::string code{};
     std::string subject{};
 };
 

@@ -10,6 +10,6 @@ holdfast_module(protection
         verdict.cpp wire.cpp wire_parts.cpp wire_records.cpp witness.cpp admin/own_files.cpp stops/disputes.cpp
         stops/dispute_messages.cpp admin/key_record.cpp stops/halt_messages.cpp stops/halt_records.cpp admin/admin_calls.cpp
         admin/admin_client.cpp admin/import_check.cpp bound.cpp reports/preview.cpp heartbeats/http_heartbeats.cpp
-        admin/certificate_sync.cpp admin/link_probe.cpp reports/shutdown_notices.cpp
+        admin/certificate_sync.cpp admin/link_probe.cpp reports/shutdown_notices.cpp release_check.cpp
     LINKS base net ethereum)
 target_link_libraries(holdfast_protection PRIVATE PkgConfig::TOMLPLUSPLUS)

@@ -108,7 +108,7 @@ void bound_fields(json::Fields& fields, Bound& bound) {
     fields.written_if(bound.is_set(), "bound_slot", bound.slot);
 }
 
-// Older versions know one bound, and must inherit the higher. The separate bounds are sent only with a restart bound.
+// The message has the higher of the two bounds. The separate bounds are sent only with a restart bound.
 struct PeerAnswerOnWire : PeerAnswer {
     Bound higher_bound;
 };

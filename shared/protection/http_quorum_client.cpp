@@ -169,7 +169,7 @@ void HttpQuorumClient::note_keys(const std::vector<PublicKey>& keys, SteadyTime 
     loaded_ = std::move(loaded);
 }
 
-// An age does not depend on this machine's wall clock. It is in the query, which older protectors ignore.
+// An age does not depend on this machine's wall clock.
 std::string HttpQuorumClient::keys_age(const std::vector<PublicKey>& keys) {
     const SteadyTime now = clock_.steady();
     Duration age = Duration::max();
@@ -458,7 +458,7 @@ Task<std::vector<std::vector<RecordGroup>>> HttpQuorumClient::records_from_promi
         std::ranges::copy_if(promise.groups, std::back_inserter(records.emplace_back()),
                              [target](const RecordGroup& group) { return group.mark.target == target; });
     }
-    // A member without them has an older version or another epoch. Asking it may save an attestation.
+    // A member without them is in another epoch. Asking it may save an attestation.
     if (records.size() < promises->answers.size()) records.clear();
     co_return records;
 }
@@ -507,7 +507,6 @@ Task<HaltExchange> HttpQuorumClient::exchange_halts(std::shared_ptr<const HaltRe
     HaltExchange exchange;
     std::map<PublicKey, std::size_t> flags;
     for (MemberHalts& response : gathering->answers) {
-        exchange.keeps_records = exchange.keeps_records || response.keeps_records;
         std::ranges::move(response.records, std::back_inserter(exchange.records));
         for (const PublicKey& key : response.flagged) ++flags[key];
     }
@@ -515,9 +514,6 @@ Task<HaltExchange> HttpQuorumClient::exchange_halts(std::shared_ptr<const HaltRe
         auto merged = std::make_shared<HaltRecords>(*known);
         merged->merge(exchange.records);
         known = std::move(merged);
-    }
-    for (const MemberHalts& response : gathering->answers) {
-        if (!response.keeps_records) flag_at_older_protector(response, *known, deadline);
     }
     exchange.quorum = gathering->answers.size() >= quorum();
     if (!exchange.quorum) co_return exchange;
@@ -528,26 +524,6 @@ Task<HaltExchange> HttpQuorumClient::exchange_halts(std::shared_ptr<const HaltRe
     halted_ = known->listed();
     halted_.insert(exchange.blocked.begin(), exchange.blocked.end());
     co_return exchange;
-}
-
-// A flag is set only if two responses in a row lack it. One that has just disappeared may have been lifted, which the caller
-// learns from this exchange or the next.
-void HttpQuorumClient::flag_at_older_protector(const MemberHalts& response, const HaltRecords& known, SteadyTime deadline) {
-    std::unordered_set<PublicKey> current{response.flagged.begin(), response.flagged.end()};
-    const auto [previous, is_first] = older_flags_.try_emplace(response.member);
-    std::vector<PublicKey> missing;
-    for (const PublicKey& key : known.listed()) {
-        if (!current.contains(key) && !previous->second.contains(key)) missing.push_back(key);
-    }
-    previous->second = std::move(current);
-    if (is_first || missing.empty()) return;
-    std::ranges::sort(missing);
-    missing.resize(std::min(missing.size(), kRequestKeysMax));
-    const auto body = std::make_shared<const std::string>(render(KeysRequest{make_head(), std::move(missing)}));
-    const MemberPtr& member =
-        *std::ranges::find_if(members_, [&response](const MemberPtr& one) { return one->status().name == response.member; });
-    requests_.spawn("halt at protector", MemberGroup::ask_into(member, std::make_shared<Gathering<KeysAnswer>>(),
-                                                               member->halt("/v1/halts", body, deadline)));
 }
 
 Task<Result<void>> HttpQuorumClient::halt(HaltReason reason, std::vector<PublicKey> keys, SteadyTime deadline) {

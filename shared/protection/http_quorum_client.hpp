@@ -91,8 +91,7 @@ private:
     MemberGroup group_{clock_, members_, requests_, options_.cluster.quorum, options_.straggler_grace};
     HttpHeartbeats heartbeats_{group_, options_.heartbeat_every, [this] { return make_head(); }, options_.on_certificates};
     std::unordered_set<PublicKey> halted_;
-    std::map<std::size_t, SteadyTime> dissent_until_;                   // by member: see MemberStatus::dissents
-    std::map<std::string, std::unordered_set<PublicKey>> older_flags_;  // last reported by each member without halt records
+    std::map<std::size_t, SteadyTime> dissent_until_;  // by member: see MemberStatus::dissents
     // The responses to the last request for a generation. Their records are current until we ask for an approval.
     std::shared_ptr<Gathering<AcquireAnswer>> promises_;
 
@@ -119,8 +118,6 @@ private:
                                                         SteadyTime deadline);
 
     static Task<Result<RecordsAnswer>> records_since(MemberPtr member, Epoch first, SteadyTime deadline);
-
-    void flag_at_older_protector(const MemberHalts& response, const HaltRecords& known, SteadyTime deadline);
 };
 
 }  // namespace holdfast::protection

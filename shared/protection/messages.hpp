@@ -97,7 +97,7 @@ struct AcquireAnswer {
     bool promised{false};
     Epoch highest_target;  // of all records
     Slot highest_slot;
-    // With ?records=true and a promise: the records of this target epoch and the next. Older protectors send none.
+    // With ?records=true and a promise: the records of this target epoch and the next.
     std::optional<Epoch> records_from{};
     std::vector<RecordGroup> groups{};
 };
@@ -112,7 +112,7 @@ struct HeartbeatRequest {
 struct HeartbeatAnswer {
     AnswerHead head;
     std::vector<Heard> heard;    // JSON: instance, generation, on_duty, well, age_ms, closed, twins
-    std::string certificates{};  // CertificateSync::tag(); empty without TLS, and from older versions
+    std::string certificates{};  // CertificateSync::tag(); empty without TLS
 };
 
 // POST and DELETE /v1/halts, POST /v1/validators (enrol): JSON only.
@@ -141,11 +141,10 @@ struct PeerAnswer {
     Position position;     // of the answering member
     Position seen_of_you;  // the highest
     bool rejoining{false};
-    // Not of older versions:
     bool interrupted{false};   // it may have been rolled back itself, with others
     std::optional<Slot> slot;  // by its clock
     std::string twin{};        // another machine calls it under the asking member's name, too: from there
-    Bound bound{};             // its loss bound; of an older version, its only one
+    Bound bound{};             // its loss bound
     Bound restart_bound{};
     std::string certificates{};  // as in HeartbeatAnswer
 };
@@ -170,7 +169,7 @@ struct StatusAnswer {
     Epoch highest_target;
     Slot highest_slot;
     Floor floor;
-    Bound bound;  // the higher of its own; older versions send none
+    Bound bound;  // the higher of its own
     Bound restart_bound;
     bool locked_out{false};               // one of them refuses the source of current attestations
     std::string refusal{};                // why it would refuse a key of the instance on duty, apart from halts and waits

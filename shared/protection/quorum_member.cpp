@@ -5,6 +5,7 @@
 
 #include "shared/net/url.hpp"
 #include "shared/protection/admin/key_record.hpp"
+#include "shared/protection/release_check.hpp"
 #include "shared/protection/reports/error_message.hpp"
 #include "shared/protection/stops/dispute_messages.hpp"
 #include "shared/protection/stops/halt_messages.hpp"
@@ -17,6 +18,7 @@ namespace {
 constexpr Duration kFirstPause = std::chrono::milliseconds{20};
 constexpr Duration kLongestPause = std::chrono::milliseconds{500};
 constexpr std::size_t kQuotedMax = 300;
+constexpr const char* kProtectorStatusPath = "/v1/status";
 constexpr int kConflict = 409;
 constexpr int kServiceUnavailable = 503;
 
@@ -61,7 +63,12 @@ net::HttpRequest QuorumMember::make_request(const Question& question) const {
     return request;
 }
 
-Task<Result<std::string>> QuorumMember::send_once(net::HttpRequest request, SteadyTime deadline) {
+Task<Result<std::string>> QuorumMember::send_once(const Question& question, SteadyTime deadline) {
+    if (question.path != kProtectorStatusPath) {
+        const Result<void> supported = co_await require_release(deadline);
+        HOLDFAST_CO_TRY(supported);
+    }
+    net::HttpRequest request = make_request(question);
     const SteadyTime start = clock_.steady();
     const bool patient = request.patient;
     auto response = co_await http_.send(std::move(request), deadline);
@@ -70,7 +77,10 @@ Task<Result<std::string>> QuorumMember::send_once(net::HttpRequest request, Stea
 
 Result<std::string> QuorumMember::take_body(Result<net::HttpResponse> response, SteadyTime sent, bool patient) {
     idles_ = false;
-    if (!response) return std::move(response).error();
+    if (!response) {
+        status_.unsupported_release = false;
+        return std::move(response).error();
+    }
     note_idling(response.value());
     if (response.value().status == kConflict) status_.foreign = true;
     if (!response.value().ok()) return status_failure(response.value());
@@ -83,8 +93,7 @@ Result<std::string> QuorumMember::take_body(Result<net::HttpResponse> response, 
 Task<Result<std::string>> QuorumMember::send(Question question, SteadyTime deadline) {
     Duration pause = kFirstPause;
     while (true) {
-        net::HttpRequest request = make_request(question);
-        auto text = co_await send_once(std::move(request), deadline);
+        auto text = co_await send_once(question, deadline);
         if (text) co_return text;
         const bool again = question.again && worth_asking_again(text.error()) && clock_.steady() + pause < deadline;
         if (!again) co_return text;
@@ -92,6 +101,25 @@ Task<Result<std::string>> QuorumMember::send(Question question, SteadyTime deadl
         co_await sleep_for(clock_, pause);
         pause = std::min(2 * pause, kLongestPause);
     }
+}
+
+// Programs ask for the status when they start. A protector that was away then, or too old, gets no other request before it has
+// reported a supported release.
+Task<Result<void>> QuorumMember::require_release(SteadyTime deadline) {
+    if (release_ != Release::kUnconfirmed) co_return success();
+    const Question question{"GET", kProtectorStatusPath, nullptr, kJsonType, false};
+    const Result<std::string> text = co_await send_once(question, deadline);
+    if (!text) co_return text.error();
+    const Result<StatusAnswer> answer = parse_status_answer(text.value());
+    if (!answer) co_return answer.error();
+    co_return note_release(answer.value());
+}
+
+Result<void> QuorumMember::note_release(const StatusAnswer& answer) {
+    Result<void> supported = check_release(answer);
+    release_ = supported ? Release::kSupported : Release::kUnconfirmed;
+    status_.unsupported_release = !supported;
+    return supported;
 }
 
 // "stale: ..." is what one that doesn't vote answers to whatever needs its vote: it is there, and has said its state.
@@ -218,6 +246,8 @@ Task<Result<RecordsAnswer>> QuorumMember::records(Epoch target, SteadyTime deadl
 
 Task<Result<std::optional<BlockMark>>> QuorumMember::latest_block(PublicKey key, SteadyTime deadline) {
     constexpr int kNoRecord = 404;
+    const Result<void> supported = co_await require_release(deadline);
+    HOLDFAST_CO_TRY(supported);
     const Question question{"GET", "/v1/records?pubkey=" + to_hex(key), nullptr, kJsonType, false};
     net::HttpRequest request = make_request(question);
     const auto response = co_await http_.send(std::move(request), deadline);
@@ -240,11 +270,13 @@ Task<Result<KeysAnswer>> QuorumMember::halt(std::string target, std::shared_ptr<
 }
 
 Task<Result<HeartbeatAnswer>> QuorumMember::beat(RequestHead head, Beat beat, Positions others, SteadyTime deadline) {
+    const Result<void> supported = co_await require_release(deadline);
+    if (!supported) co_return note(Result<HeartbeatAnswer>{supported.error()});
     // A new id would change the request. The tags have their own numbers.
     if (beats_.has_tag()) head.request_id = beat_id_;
     beat_id_ = head.request_id;
     auto body = std::make_shared<const std::string>(render(HeartbeatRequest{head, beat.on_duty, beat.well}));
-    // In the query, because older protectors refuse unknown members in the body.
+    // In the query, because protectors refuse unknown members in the body.
     std::string query = beat.head ? "&head=" + to_string(*beat.head) : "";
     if (!beat.split.hold.empty()) query += "&hold=" + net::query_encode(beat.split.hold);
     if (!beat.split.nodes.empty()) query += "&nodes=" + net::query_encode(beat.split.nodes);
@@ -273,6 +305,7 @@ Task<Result<HeartbeatAnswer>> QuorumMember::heard(SteadyTime deadline) {
 
 Result<void> QuorumMember::check_status(const StatusAnswer& answer) {
     HOLDFAST_TRY(check_node(answer.node));
+    HOLDFAST_TRY(note_release(answer));
     status_.foreign = true;
     if (answer.genesis_validators_root != genesis_validators_root_) {
         return failure(ErrorCode::kRefused,
@@ -307,7 +340,8 @@ Result<StatusAnswer> QuorumMember::take_status(const Result<std::string>& text) 
 }
 
 Task<Result<StatusAnswer>> QuorumMember::ask_status(SteadyTime deadline) {
-    Question question{"GET", "/v1/status", nullptr, kJsonType, false};
+    if (release_ == Release::kNotAsked) release_ = Release::kUnconfirmed;
+    Question question{"GET", kProtectorStatusPath, nullptr, kJsonType, false};
     const auto text = co_await send(std::move(question), deadline);
     co_return take_status(text);
 }
@@ -315,7 +349,8 @@ Task<Result<StatusAnswer>> QuorumMember::ask_status(SteadyTime deadline) {
 // A failure does not count against the protector.
 Task<Result<MemberHalts>> QuorumMember::exchange_halts(RequestHead head, std::shared_ptr<const HaltRecords> known,
                                                        SteadyTime deadline) {
-    constexpr int kUnknownRoute = 404;
+    const Result<void> supported = co_await require_release(deadline);
+    HOLDFAST_CO_TRY(supported);
     HaltExchangeRequest request{std::move(head), known->digest(), {}};
     // The first request compares digests. A second one sends what the protector lacks.
     for (;;) {
@@ -323,7 +358,6 @@ Task<Result<MemberHalts>> QuorumMember::exchange_halts(RequestHead head, std::sh
         net::HttpRequest message = make_request(question);
         const Result<net::HttpResponse> sent = co_await http_.send(std::move(message), deadline);
         if (!sent) co_return sent.error();
-        if (sent.value().status == kUnknownRoute) break;
         if (!sent.value().ok()) co_return failure(ErrorCode::kUnavailable, "HTTP " + std::to_string(sent.value().status));
         Result<HaltExchangeResponse> parsed = parse_halt_exchange_response(sent.value().body);
         if (!parsed) co_return parsed.error();
@@ -332,21 +366,12 @@ Task<Result<MemberHalts>> QuorumMember::exchange_halts(RequestHead head, std::sh
         const bool done = response.digest == known->digest() || !request.records.empty();
         if (!done) request.records = known->differing_from(response.records);
         if (!done && !request.records.empty()) continue;
-        MemberHalts halts{status_.name, true, std::move(response.records), std::move(response.flagged)};
+        MemberHalts halts{std::move(response.records), std::move(response.flagged)};
         co_return halts;
     }
-    Question question{"GET", "/v1/records?halted=true", nullptr, kJsonType, false};
-    const Result<std::string> text = co_await send(std::move(question), deadline);
-    if (!text) co_return text.error();
-    const Result<HaltsResponse> flags = parse_halts_response(text.value());
-    if (!flags) co_return flags.error();
-    HOLDFAST_CO_TRY(check_node(flags.value().node));
-    MemberHalts halts{status_.name};
-    for (const Halt& halt : flags.value().halts) halts.flagged.push_back(halt.key);
-    co_return halts;
 }
 
-// A failure does not count against the protector: older versions respond with 404 and are healthy.
+// A failure does not count against the protector.
 Task<Result<std::vector<Dispute>>> QuorumMember::disputes(std::shared_ptr<const std::string> body, SteadyTime deadline) {
     Question question{"POST", "/v1/disputes", std::move(body), kJsonType, false};
     const auto text = co_await send(std::move(question), deadline);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -23,8 +24,6 @@ namespace holdfast::protection {
 
 // One protector's response to an exchange of halts.
 struct MemberHalts {
-    std::string member;
-    bool keeps_records{false};
     std::vector<HaltRecord> records{};
     std::vector<PublicKey> flagged{};
 };
@@ -84,6 +83,7 @@ private:
         bool patient{false};  // as HttpRequest has it
         Positions others{};
     };
+    enum class Release : std::uint8_t { kNotAsked, kUnconfirmed, kSupported };
 
     net::HttpClient& http_;
     Clock& clock_;
@@ -95,6 +95,7 @@ private:
     Position seen_;
     MemberStatus status_;
     Floor floor_;
+    Release release_{Release::kNotAsked};
     std::string last_failure_;
     std::size_t timeouts_{0};  // consecutive, of requests for approval
     SteadyTime last_timeout_;
@@ -103,8 +104,10 @@ private:
 
     [[nodiscard]] net::HttpRequest make_request(const Question& question) const;
     Task<Result<std::string>> send(Question question, SteadyTime deadline);
-    Task<Result<std::string>> send_once(net::HttpRequest request, SteadyTime deadline);
+    Task<Result<std::string>> send_once(const Question& question, SteadyTime deadline);
     Result<std::string> take_body(Result<net::HttpResponse> response, SteadyTime sent, bool patient);
+    Task<Result<void>> require_release(SteadyTime deadline);
+    Result<void> note_release(const StatusAnswer& answer);
     void note_idling(const net::HttpResponse& response);
     Result<void> check_node(const std::string& node);
     Result<void> take_head(const AnswerHead& head, std::uint64_t request_id);

@@ -18,7 +18,7 @@ struct RecordQuery {
     // Protectors may leave out attestations of earlier slots, and imported records.
     std::optional<Slot> from_slot{};
     bool with_status{false};
-    // Also those before `first`. Older protectors ignore this.
+    // Also those before `first`.
     bool with_earlier{false};
 };
 

@@ -29,7 +29,7 @@ namespace holdfast::protection::wire {
 [[nodiscard]] std::string encode_records(const RecordsAnswer& answer);
 [[nodiscard]] Result<RecordsAnswer> decode_records(std::string_view bytes);
 
-// GET /v1/records without parameters, for members: everything (rejoin). Older protectors cannot read bounds.
+// GET /v1/records without parameters, for members: everything (rejoin).
 [[nodiscard]] std::string encode_all_records(const MemberRecords& records);
 [[nodiscard]] Result<MemberRecords> decode_all_records(std::string_view bytes);
 

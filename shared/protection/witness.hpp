@@ -40,7 +40,7 @@ struct Heartbeat {
     std::uint64_t generation{0};
     bool on_duty{false};
     bool well{false};
-    std::optional<ChainHead> head{};  // older instances and protectors have none
+    std::optional<ChainHead> head{};  // none until a beacon node has reported one
     SplitNote split{};
 };
 

@@ -19,7 +19,7 @@ def health(role="primary", state="on_duty", **more):
         "drained": False, "wants_duty": False, "asks_for_duty": False, "paused": False,
         "generation": "3" if state == "on_duty" else "0",
         "configuration": {"cluster": "0x01", "chain": "0x02", "keys": "0x03", "key_count": 100, "fee_recipients": "0x04",
-                          "threshold": 2, "version": "0.1.0"},
+                          "threshold": 2, "version": "0.5.0"},
         "checks": CHECKS}
     return {**document, **more}
 

@@ -157,7 +157,7 @@ class Status(InstanceTest):
                           slot(95, attested=0, only_decided=True)],
                   restart={"safe_now": False, "sentence": "not now: a proposal is due in slot 98"})
         said = self.holdfast("status", "--verbose")
-        for sentence in ("No verdict: the instance runs an earlier version", "! beacon_nodes: 1 of 3 fit, 2 needed",
+        for sentence in ("No verdict: the instance's status has none", "! beacon_nodes: 1 of 3 fit, 2 needed",
                          "connection refused", "1 of 2 available, 3 needed",
                          "NO: syncing", "80 slots behind", "0 of 1 synced, 2 needed", "missed 2: 3 have said no",
                          "decided, off duty", "restart: not now: a proposal is due in slot 98"):
@@ -165,12 +165,12 @@ class Status(InstanceTest):
 
     def test_a_protector_that_does_not_vote_is_named(self):
         rejoined = protector("p3", votes=False, reachable=True, state="rejoining", detail="it votes above target epoch 10")
-        old = protector("p4", state="rejoining", detail="an older instance counts it")
+        stale = protector("p4", votes=False, reachable=True, state="stale", detail="it must rejoin")
         self.fake(protectors={"quorum": 3, "members": [
-            protector("p1"), protector("p2"), {**rejoined, "attests_from": "2026-11-21T10:20:31.000Z", "proposes_from": None}, old]})
+            protector("p1"), protector("p2"), {**rejoined, "attests_from": "2026-11-21T10:20:31.000Z", "proposes_from": None}, stale]})
         said = self.holdfast("status", "--verbose")
         self.assertRegex(said, r"\np3 +NO +rejoining .* it votes above target epoch 10\n")
-        self.assertRegex(said, r"\np4 +NO +rejoining .* an older instance counts it\n")
+        self.assertRegex(said, r"\np4 +NO +stale .* it must rejoin\n")
         self.assertIn("2 of 4 available, 3 needed\n", said)
 
     def test_what_is_wanted_is_no_fault(self):
@@ -191,7 +191,13 @@ class Status(InstanceTest):
         self.assertIn("\n! broken, since 10:01:00: 1 of 3\n- Paused: until 12:00:00\n\nrestart: safe now", said)
         self.assertNotIn("PROTECTOR", said)
 
-    def test_the_alarm_of_an_earlier_version_is_shown(self):
+    def test_a_release_before_0_5_0_gets_no_verdict(self):
+        document = health("primary", "on_duty")
+        document["configuration"] = document["configuration"] | {"version": "0.4.0", "build": "8e54cab"}
+        self.fake(document)
+        self.assertIn("runs Holdfast 0.4.0, which this release refuses: upgrade it to 0.5.0 first", self.holdfast("status"))
+
+    def test_an_alarm_is_shown(self):
         self.fake(health("secondary", "standby", paused=True), alarm="NOBODY IS ON DUTY since 10:00")
         self.assertIn("\n! NOBODY IS ON DUTY since 10:00\n", self.holdfast("status"))
 

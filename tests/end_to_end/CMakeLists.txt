@@ -6,7 +6,7 @@ foreach(name
         duties evidence exits failover faulty_duties faulty_signer followed_settings
         fee_changes fork_problems preferences idle_pair standby_registrations services
         forgotten_history forks gloas_parents halts harness incidents keymanager kills nodes notifications orphaned_block
-        outcome page protector quorum read_only_data_dir real_processes recovery remote_signer replacing safety secondary
+        older_secondary outcome page protector quorum read_only_data_dir real_processes recovery remote_signer replacing safety secondary
         shared_mode signer signer_isolation signer_rivals stakewise stakewise_byzantine stakewise_infrastructure
         stakewise_keys stakewise_node tls validators)
     holdfast_python_test(end_to_end_${name} MODULE ${name}_test LABELS process end_to_end)

@@ -131,7 +131,6 @@ TEST(HaltsCheck, FailsHealthAndMovesNoDuty) {
     EXPECT_TRUE(checks.ok());
     EXPECT_TRUE(checks.able());
     EXPECT_FALSE(checks.healthy());
-    EXPECT_TRUE(checks.healthy(Check::kHalts));
 }
 
 }  // namespace

@@ -40,6 +40,7 @@ protected:
         answer.health->state = "on_duty";
         answer.health->on_duty = answer.health->healthy = true;
         answer.health->paused = paused;
+        answer.health->pause_version = paused ? PauseVersion{1, 0} : PauseVersion{};
         answer.health->configuration = {"cluster", "chain", "keys", 1, fees, 2, "1"};
         answer.poll = poll_of(*answer.health);
         return answer;
@@ -315,10 +316,10 @@ TEST_F(CoordinatorTest, PauseLostInARestart_IsRestoredFromTheOtherInstance) {
     coordinator->on_poll(performing("us", false), now);
     EXPECT_TRUE(ordered(What::kPause));
     coordinator->on_poll(performing("us", false), now);
-    EXPECT_FALSE(ordered(What::kPause)) << "an operator has resumed the primary";
-    // An instance whose stored state is "not paused" does not adopt the other's pause.
-    make_secondary(OperatorOverrides{});
-    poll(performing("us", true));
+    EXPECT_FALSE(ordered(What::kPause)) << "it is not repeated with every poll";
+    PolledAnswer resumed = performing();
+    resumed.health->pause_version = PauseVersion{2, 0};
+    poll(resumed);
     EXPECT_FALSE(role->paused());
 }
 
@@ -348,12 +349,10 @@ TEST_F(CoordinatorTest, PauseEndedWhileThePrimaryWasDown_EndsThereToo) {
     poll(performing("us", true));
     poll(refused());
     ASSERT_TRUE(coordinator->command(Command::kResume, now));
+    pass(3s);
     coordinator->on_poll(performing("us", true), now);
     EXPECT_TRUE(ordered(What::kResume));
-    coordinator->on_poll(performing("us", false), now);
-    coordinator->on_poll(refused(), now);
-    coordinator->on_poll(performing("us", true), now);
-    EXPECT_FALSE(ordered(What::kResume)) << "that is a new pause";
+    EXPECT_FALSE(role->paused());
 }
 
 TEST_F(CoordinatorTest, ProcessWithTheSameName_IsReportedAndLeftOnDuty) {
@@ -375,8 +374,8 @@ TEST_F(CoordinatorTest, ProcessWithTheSameName_IsReportedAndLeftOnDuty) {
     EXPECT_THAT(coordinator->alarm(), IsEmpty());
 }
 
-// healthy() selects 200 or 503 for /healthz. A 0.1.0 secondary, whose heartbeats have no head, replaces any unhealthy primary.
-TEST_F(CoordinatorTest, AllValidatorsHalted_PrimaryIsHealthyOnlyBesideAnOlderSecondary) {
+// healthy() selects 200 or 503 for /healthz.
+TEST_F(CoordinatorTest, AllValidatorsHalted_PrimaryIsUnhealthyButStaysOnDuty) {
     sight = vacant();
     make(std::make_unique<Role>(primary::kTraits, RoleOptions{}));
     run_orders();
@@ -389,12 +388,6 @@ TEST_F(CoordinatorTest, AllValidatorsHalted_PrimaryIsHealthyOnlyBesideAnOlderSec
     EXPECT_FALSE(coordinator->healthy()) << "without a secondary";
     sight.other = "secondary";
     sight.other_lives = true;
-    coordinator->on_sight(sight, now);
-    EXPECT_TRUE(coordinator->healthy()) << "beside a 0.1.0 secondary";
-    sight.other_head = protection::ChainHead{};
-    coordinator->on_sight(sight, now);
-    EXPECT_FALSE(coordinator->healthy()) << "beside a current secondary";
-    sight.other_head.reset();
     coordinator->on_sight(sight, now);
     EXPECT_FALSE(coordinator->healthy()) << "beside a current secondary whose beacon node is down";
     EXPECT_TRUE(role->on_duty());

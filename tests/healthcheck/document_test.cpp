@@ -70,13 +70,10 @@ TEST(HealthDocument, RoundTrip) {
     expect_same(parsed.value(), some_health());
 }
 
-TEST(HealthDocument, Build_IsSentBesideTheVersion) {
+TEST(HealthDocument, TheVersionNamesTheBuild) {
     HealthDocument document = some_health();
-    document.configuration.version = "0.1.0+abcdef0";
-    const std::string text = render(document);
-    EXPECT_EQ(tree(text)["configuration"]["version"], "0.1.0");
-    EXPECT_EQ(tree(text)["configuration"]["build"], "abcdef0");
-    EXPECT_EQ(parse_health(text).value().configuration.version, "0.1.0+abcdef0");
+    document.configuration.version = "0.6.0+abcdef0";
+    EXPECT_EQ(tree(render(document))["configuration"]["version"], "0.6.0+abcdef0");
 }
 
 TEST(HealthDocument, RoundTrip_EveryFlagByItself) {
@@ -149,7 +146,7 @@ TEST(HealthDocument, EveryFieldIsNeeded) {
     const std::string whole = render(some_health());
     const Json::Value value = tree(whole);
     for (const std::string& name : value.getMemberNames()) {
-        if (name == "performance" || name == "paused_until") continue;  // older versions don't send them
+        if (name == "performance" || name == "paused_until") continue;  // they may be null
         EXPECT_THAT(why_malformed(changed(whole, '"' + name + "\":", "\"x\":")), HasSubstr("has no \"" + name + "\"")) << name;
     }
     for (const std::string& name : value["configuration"].getMemberNames()) {

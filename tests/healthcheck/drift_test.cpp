@@ -18,7 +18,7 @@ using testing::IsEmpty;
 PublicKey key(std::uint8_t number) { return numbered<PublicKey>(number); }
 
 Configuration some() {
-    Configuration one{"0x0123456789abcdef", "0xfedcba9876543210", "0xaaaaaaaabbbb", 100, "0xcccccccc", 2, "0.1.0"};
+    Configuration one{"0x0123456789abcdef", "0xfedcba9876543210", "0xaaaaaaaabbbb", 100, "0xcccccccc", 2, "0.5.0"};
     one.threshold_explicit = true;
     return one;
 }
@@ -74,8 +74,8 @@ TEST(Drift, EachField) {
                 ElementsAre("fee recipients: digest 0xcccccccc at the secondary, digest 0xdd at the primary"));
     EXPECT_THAT(found([](Configuration& c) { c.threshold = 3; }),
                 ElementsAre("beacon node threshold: 2 at the secondary, 3 at the primary"));
-    EXPECT_THAT(found([](Configuration& c) { c.version = "0.2.0"; }),
-                ElementsAre("version: 0.1.0 at the secondary, 0.2.0 at the primary"));
+    EXPECT_THAT(found([](Configuration& c) { c.version = "0.6.0"; }),
+                ElementsAre("version: 0.5.0 at the secondary, 0.6.0 at the primary"));
 }
 
 TEST(Drift, OnlyAnotherClusterOrChain_BlocksATakeover) {
@@ -111,22 +111,32 @@ TEST(Drift, OtherKeys_AreOneDifference_UnlessAValidatorShowsAnother) {
 
 TEST(Drift, AnotherRelease_IsAWarningAndAllowsARollingUpgrade) {
     Configuration primary = some();
-    primary.version = "0.2.0";
+    primary.version = "0.6.0";
     const std::vector<Difference> all = differences(some(), primary, {});
     ASSERT_EQ(all.size(), 1U);
     EXPECT_TRUE(all[0].warning);
     EXPECT_EQ(obstacle(all), "");
 }
 
+TEST(Drift, AReleaseBefore050_BlocksATakeover_EvenIfAccepted) {
+    Configuration primary = some();
+    primary.version = "0.4.0";
+    EXPECT_THAT(obstacle(differences(some(), primary, drift_names())), testing::HasSubstr("upgrade it to 0.5.0 first"));
+    for (const char* version : {"0.5.0", "0.5.0+unknown", "0.5.0+cd8e1f7.dirty", "0.10.0", "0.40.0", "1.0.0", ""}) {
+        primary.version = version;
+        EXPECT_EQ(obstacle(differences(some(), primary, {})), "") << version;
+    }
+}
+
 TEST(Drift, AnotherBuildOfTheSameRelease_IsShownAndIsNoObstacle) {
     Configuration here = some();
-    here.version = "0.1.0+aaaaaaa";
-    for (const std::string version : {"0.1.0", "0.1.0+bbbbbbb"}) {
+    here.version = "0.5.0+aaaaaaa";
+    for (const std::string version : {"0.5.0", "0.5.0+bbbbbbb"}) {
         Configuration primary = some();
         primary.version = version;
         const std::vector<Difference> all = differences(here, primary, {});
         EXPECT_THAT(
-            all, ElementsAre(Difference{"build: 0.1.0+aaaaaaa at the secondary, " + version + " at the primary", true, false}));
+            all, ElementsAre(Difference{"build: 0.5.0+aaaaaaa at the secondary, " + version + " at the primary", true, false}));
         EXPECT_EQ(obstacle(all), "");
     }
     EXPECT_THAT(differences(here, here, {}), IsEmpty());
@@ -153,7 +163,7 @@ TEST(Drift, Accepted_IsToldApart) {
 TEST(Drift, OtherBlockSettings_AreWarningsOnly) {
     Configuration here = some();
     here.builder = here.gas_limit = here.graffiti = "0x01";
-    EXPECT_THAT(differences(here, some(), {}), IsEmpty()) << "an older primary sends no such digests";
+    EXPECT_THAT(differences(here, some(), {}), IsEmpty()) << "empty digests are not compared";
     Configuration primary = some();
     primary.builder = primary.gas_limit = primary.graffiti = "0x02";
     here.examples["graffiti"] = "an example";

@@ -1,7 +1,8 @@
 // Which of two live instances performs the duties. Runs the real coordinator and the secondary's rules against a scripted
-// primary of 0.3.0, which takes no reports. Its health document passes through JSON.
+// primary that takes no reports, as when --primary names its --listen address. Its health document passes through JSON.
 #include "healthcheck/coordinator.hpp"
 #include "secondary/traits.hpp"
+#include "shared/health/problems.hpp"
 #include "tests/healthcheck/rules_fixture.hpp"
 
 namespace holdfast::healthcheck {
@@ -64,6 +65,8 @@ protected:
         document.state = primary_on_duty ? "on_duty" : "standby";
         document.healthy = checks.healthy();
         document.checks = checks.all();
+        document.pause_version = PauseVersion{};
+        document.configuration.version = primary_version;
         document.configuration.fee_recipients = primary_fee_recipients;
         document.configuration.key_count = primary_key_count;
         document.configuration.excluded = primary_excluded;
@@ -76,6 +79,7 @@ protected:
         if (unreachable) return answer;
         answer.health = parse_health(render(document)).value();
         answer.poll = poll_of(*answer.health);
+        answer.report = PairReport{.branch_chosen = primary_branch_chosen};
         return answer;
     }
 
@@ -134,6 +138,8 @@ protected:
     std::string primary_fee_recipients;  // a digest; the secondary's is empty
     std::size_t primary_key_count{0};    // configured; the secondary's is 0
     std::string primary_excluded;        // a digest of its disabled and deleted keys
+    std::string primary_version{"0.5.0+cd8e1f7"};
+    bool primary_branch_chosen{false};  // the operator has forced duty to the primary during the split
     std::optional<Poll::Outcome> unreachable;
     std::uint64_t slot{0};
     int moves{0};
@@ -158,7 +164,7 @@ TEST_F(PairOutcomeTest, AdditionalKeyMovesDuty_OnlyIfItIsNotDisabledAtThePrimary
     coordinator.use_configuration(here);
     secondary.state.signable_keys = primary.state.signable_keys + 1;
     pass_slots(4);
-    EXPECT_EQ(moves, 0) << "an older primary does not say which keys are disabled";
+    EXPECT_EQ(moves, 0) << "the primary has not said yet which keys are disabled";
     primary_excluded = "list";
     pass_slots(4);
     EXPECT_EQ(moves, 0) << "its list has not arrived yet";
@@ -293,6 +299,7 @@ TEST_F(PairOutcomeTest, WithoutTheLink_MovesThatDoNotHelpBackOff) {
 }
 
 TEST_F(PairOutcomeTest, ConflictEndsWhenThePrimarysBranchHasNoBlockForTwoEpochs) {
+    primary_branch_chosen = true;
     secondary.branch = 1;
     pass_slots(4);
     primary.stuck = true;
@@ -344,7 +351,8 @@ TEST_F(PairOutcomeTest, StuckSecondaryHandsBackAtOnce_EvenAfterAForcedFailover) 
     EXPECT_TRUE(rules.ready());
 }
 
-TEST_F(PairOutcomeTest, BesideAnOlderPrimary_ALongerBranchMovesNoDuty) {
+TEST_F(PairOutcomeTest, AfterTheOperatorHasChosenThePrimarysBranch_ALongerOneMovesNoDuty) {
+    primary_branch_chosen = true;
     secondary.branch = 1;
     pass_slots(1);
     primary.stuck = true;
@@ -463,15 +471,18 @@ TEST_F(PairOutcomeTest, MissingStandbyFailsACheck) {
     EXPECT_TRUE(check_named("standby").ok);
 }
 
-TEST(HealthOfOlderVersions, HasNoPerformance) {
-    std::string text = render(HealthDocument{});
-    const std::size_t at = text.find(",\"performance\":null");
-    ASSERT_NE(at, std::string::npos);
-    text.replace(at, std::string::npos, "}");
-    const Result<HealthDocument> parsed = parse_health(text);
-    ASSERT_TRUE(parsed) << parsed.error().message;
-    EXPECT_FALSE(parsed.value().performance);
-    EXPECT_FALSE(poll_of(parsed.value()).able);
+TEST_F(PairOutcomeTest, PrimaryBefore050_IsRefusedAndNeverReplaced_UntilItIsUpgraded) {
+    primary_version = "0.4.0";
+    primary.stuck = true;
+    pass_slots(10);
+    EXPECT_EQ(moves, 0);
+    EXPECT_FALSE(rules.ready());
+    EXPECT_EQ(check_named("configuration").code(), health::ProblemCode::kUnsupportedRelease);
+    EXPECT_EQ(check_named("configuration").detail,
+              "the primary runs Holdfast 0.4.0, which this release refuses: upgrade it to 0.5.0 first");
+    primary_version = "0.5.0";
+    pass_slots(4);
+    EXPECT_TRUE(rules.on_duty());
 }
 
 }  // namespace

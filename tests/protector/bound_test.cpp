@@ -387,12 +387,9 @@ TEST_F(BoundTest, LateConfirmationWaitsUntilThePeersBoundsLockNothingOut) {
     stop("p1");
 }
 
-TEST_F(BoundTest, OlderPeersGetARestartBoundAsTheirOnlyBound) {
+TEST_F(BoundTest, PeersGetARestartBoundAsSuch) {
     start_three();
     run(nodes.at("p1")->store->apply(FloorCommand{{}, false, {}, kFirstBound}));
-    const std::string older = call("GET", "/v1/records?bounds=true", {}, "member/p3").body;
-    EXPECT_THAT(older, testing::StartsWith("HFM2"));
-    EXPECT_EQ(wire::decode_all_records(older).value().bound, kFirstBound);
     const auto current = wire::decode_all_records(call("GET", "/v1/records?bounds=true&kinds=true", {}, "member/p3").body);
     EXPECT_EQ(current.value().bound, Bound{});
     EXPECT_EQ(current.value().restart_bound, kFirstBound);
@@ -500,12 +497,6 @@ TEST_F(BoundTest, RejoinTakesTheBoundsOfKeysAndProtectors) {
     join("p3", Start::kRejoin, run(rejoining.run()).value());
     EXPECT_EQ(nodes.at("p3")->store->facts().bound, kFirstBound);
     EXPECT_EQ(run(nodes.at("p3")->store->record(key(0))).value_or(ValidatorRecord{}).bound, (Bound{Epoch{101}, Slot{3233}}));
-
-    const std::string for_older_version = call("GET", "/v1/records", {}, "member/p3").body;
-    EXPECT_THAT(for_older_version, testing::StartsWith("HFM1"));
-    const ValidatorRecord record = wire::decode_all_records(for_older_version).value().entries.at(0).record;
-    EXPECT_EQ(record.attestation, (AttestationMark{Epoch{100}, Epoch{101}, {}}));
-    EXPECT_EQ(record.bound, Bound{});
 }
 
 }  // namespace

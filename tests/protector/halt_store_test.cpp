@@ -55,7 +55,6 @@ struct HaltStoreTest : NodesTest {
         known.merge({{7, HaltReason::kSecondSigner, clock.now(), "evidence", {key(0), key(1)}, true}});
     }
     static PublicKey key(std::size_t number) { return protection::key(number); }
-    static Task<net::Reply> unknown_route() { co_return net::make_error(404, "unknown path"); }
 };
 
 TEST_F(HaltStoreTest, OperatorsHalt_ReachesTheInstanceWithItsReason) {
@@ -121,21 +120,6 @@ TEST_F(HaltStoreTest, RelayedLift_DoesNotClearAFlagThatAnOlderReleaseSetAfterIt)
     lifted_earlier.lifted.emplace(key(1), clock.now());
     known.merge({lifted_earlier});
     exchange();
-    EXPECT_EQ(flags(), std::set{key(1)});
-}
-
-TEST_F(HaltStoreTest, OlderProtector_GetsTheFlagsButNotRightAfterALift) {
-    InProcessHttp::Handler& handler = hosts.at(cluster.members.front().url);
-    handler = [current = handler](net::ServerRequest request) {
-        return request.path == "/v1/halts/exchange" ? unknown_route() : current(std::move(request));
-    };
-    EXPECT_FALSE(exchange().keeps_records);
-    raise_installation_halt();
-    exchange();
-    EXPECT_TRUE(run_until([this] { return nodes.at("p1")->store->counts().halted == 2; }));
-    EXPECT_EQ(exchange().blocked, (std::set{key(0), key(1)}));
-    ASSERT_EQ(as_operator("DELETE", "/v1/halts", {key(0)}), 200);
-    EXPECT_EQ(exchange().flagged, std::set{key(1)});
     EXPECT_EQ(flags(), std::set{key(1)});
 }
 

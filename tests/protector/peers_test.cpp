@@ -232,5 +232,32 @@ TEST_F(PeersTest, Rejoin_RefusesAWrongClock) {
     EXPECT_THAT(refused.error().message, HasSubstr("clock"));
 }
 
+// Responds as `handler` does, but with the version of 0.4.0.
+Task<net::Reply> respond_as_040(InProcessHttp::Handler handler, net::ServerRequest request) {
+    const bool is_status = request.path == "/v1/status";
+    net::Reply reply = co_await handler(std::move(request));
+    if (!is_status) co_return reply;
+    StatusAnswer status = parse_status_answer(std::get<net::HttpResponse>(reply).body).value();
+    status.version = "holdfast-protector 0.4.0+8e54cab";
+    co_return json_response(render(status));
+}
+
+TEST_F(PeersTest, ProtectorsBefore050_ConfirmNothingAndGiveNoRecords_UntilTheyAreUpgraded) {
+    start("p2", Start::kInit);
+    start("p3", Start::kInit);
+    const InProcessHttp::Hosts upgraded = hosts;
+    for (auto& host : hosts) {
+        host.second = [handler = host.second](net::ServerRequest request) {
+            return respond_as_040(handler, std::move(request));
+        };
+    }
+    EXPECT_THAT(plan("p4", std::chrono::milliseconds{300}).error().message,
+                HasSubstr("protector p2 runs Holdfast 0.4.0+8e54cab, which this release refuses"));
+    join("p1", Start::kInit);
+    EXPECT_FALSE(run_until([&] { return state("p1") == "voting"; }, std::chrono::milliseconds{300}));
+    for (const auto& [url, handler] : upgraded) hosts[url] = handler;
+    EXPECT_TRUE(becomes("p1", "voting"));
+}
+
 }  // namespace
 }  // namespace holdfast::protector

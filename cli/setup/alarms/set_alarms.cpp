@@ -9,6 +9,7 @@
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/release.hpp"
 
 namespace holdfast::cli {
 
@@ -27,9 +28,6 @@ std::string render_alarm_request(const AlarmRequest& request) {
 
 // Empty if the change has arrived everywhere.
 std::string describe_missing_instance(const LocalInstance& instance, const Json::Value& response) {
-    const std::string older = text_in(part(response, "alarms"), "ignored_by");
-    if (!older.empty())
-        return older + " runs an earlier version, and uses the alarms of its configuration file until you upgrade it";
     if (instance.unconfirmed(response).empty()) return {};
     return "the other instance has not confirmed the change. It gets it when both are running and in contact; until then, it "
            "uses its previous alarms. See `holdfast status` on its machine";
@@ -54,8 +52,7 @@ int set_alarms(const std::string& program, AlarmRequest request, const LocalInst
         return complain(program, {"alarms: there is no terminal for prompts; use --notify-file and --ping-url-file"});
     const Result<Json::Value> before = instance.call("GET", "/v1/settings");
     if (!before) return fail(program, before.error().message + "; nothing was changed");
-    if (!before.value().isMember("alarms"))
-        return fail(program, "the running " + instance.part + " is of an earlier version; restart it first");
+    if (!before.value().isMember("alarms")) return fail(program, describe_unsupported_release("the running " + instance.part));
     if (request.ask) {
         Result<keymanager::AlarmValues> answers = ask_for_alarms(prompter, instance.part);
         if (!answers) return fail(program, answers.error().message);

@@ -83,7 +83,6 @@ Result<FoundDeployment> find_deployment(const Layout& layout, const std::string&
         if (urls.empty()) continue;  // it is starting
         found.deployment.instances.push_back({net::host_of(url), urls, number_in(nodes, "threshold"),
                                               urls_in(holdfast::part(status.value().all, "remote_signers"))});
-        found.deployment.instances.back().version = status.value().health.configuration.version;
         found.other = {url, url, {}, tls};
         return found;
     }

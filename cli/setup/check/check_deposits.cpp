@@ -22,7 +22,6 @@ void check_deposits(const Layout& layout, const std::string& role, Findings& fin
         if (!listing) return;
         for (const Json::Value& one : listing.value().validators) by_stage[text_in(one, "stage")].push_back(one);
     }
-    by_stage.erase("");  // from release 0.3.0 and earlier
     for (const auto& [stage, validators] : by_stage) {
         std::string text = stage_line(validators.front());
         if (validators.size() > 1)

@@ -31,10 +31,6 @@ std::uint64_t nodes_needed(const DeployedInstance& instance) {
     return instance.threshold > 0 ? instance.threshold : instance.beacon_nodes.size() / 2 + 1;
 }
 
-bool predates_holds(const DeployedInstance& instance) {
-    return instance.version.starts_with("0.1.") || instance.version.starts_with("0.2.") || instance.version.starts_with("0.3.");
-}
-
 // Whether one beacon node can lead an instance to an invalid branch without a hold.
 bool one_node_decides(const Deployment& deployment) {
     std::map<std::string, std::size_t> followers;  // by node
@@ -108,11 +104,6 @@ std::string describe_client_bugs(const Deployment& deployment) {
     if (std::ranges::all_of(deployment.instances, outvotes_one)) {
         return "a beacon node on an invalid branch is outvoted; three nodes of different consensus and execution clients "
                "need no decision";
-    }
-    for (const DeployedInstance& instance : deployment.instances) {
-        if (nodes_needed(instance) > 1 || !predates_holds(instance)) continue;
-        return "the validators follow a beacon node that accepts an invalid block, because the instance on " + instance.host +
-               " runs " + instance.version + ", which does not hold in a chain split; upgrade it";
     }
     const std::string effect =
         one_node_decides(deployment)

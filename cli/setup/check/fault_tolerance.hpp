@@ -13,8 +13,7 @@ struct DeployedInstance {
     std::vector<std::string> beacon_nodes{};  // URLs; one on loopback is on `host`
     std::uint64_t threshold{0};               // 0: more than half
     std::vector<std::string> remote_signers{};
-    bool may_hold{true};    // the option chain-split-hold
-    std::string version{};  // empty for this release
+    bool may_hold{true};  // the option chain-split-hold
 };
 
 struct Deployment {

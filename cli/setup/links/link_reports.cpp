@@ -25,7 +25,7 @@ std::vector<LinkFault> survey_for_growth(const Layout& layout, const ProtectorCl
     EventLoop loop;
     if (!before_growth) {
         std::vector<LinkFault> faults = survey_links(loop, layout, view, {});
-        // The growth may have begun with 0.3.0 or earlier.
+        // A machine that does not report its links is no reason to stop a growth that has begun.
         std::erase_if(faults, [](const LinkFault& fault) { return fault.kind == FaultKind::kUntested; });
         return faults;
     }

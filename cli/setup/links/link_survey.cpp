@@ -122,8 +122,7 @@ private:
         const SteadyTime deadline = loop_.clock().steady() + 2 * protection::kLinkProbeTimeout;
         HOLDFAST_TRY(const net::HttpResponse response, run_task(loop_, http->send(std::move(request), deadline)));
         if (response.ok()) return parse_links(response.body);
-        return failure(ErrorCode::kUnavailable,
-                       "status " + std::to_string(response.status) + "; upgrade it if it runs 0.3.0 or earlier");
+        return failure(ErrorCode::kUnavailable, "status " + std::to_string(response.status));
     }
 
     void ask(const std::string& source, const std::string& url, bool is_control) {

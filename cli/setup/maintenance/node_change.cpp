@@ -12,6 +12,7 @@
 #include "instance/config/options.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/output.hpp"
+#include "shared/base/release.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::cli {
@@ -74,7 +75,7 @@ Result<bool> change_nodes_at(const InstanceAddress& address, const std::string& 
     InstanceClient client{address};
     const Result<std::string> body = client.call("POST", "/v1/beacon-nodes", render(change), std::chrono::minutes{2});
     if (!body && body.error().code == ErrorCode::kNotFound)
-        return failure(ErrorCode::kRefused, "it runs an earlier version; upgrade and restart it first");
+        return failure(ErrorCode::kRefused, describe_unsupported_release("it"));
     if (!body) return body.error();
     HOLDFAST_TRY(const Json::Value response, parse_object(body.value()));
     print_format("Beacon nodes of the %s: %s\n", part.c_str(), text_in(response, "message").c_str());

@@ -127,7 +127,7 @@ Result<ClusterFolder> writable_folder(const ClusterFolder& backup, const fs::pat
 std::string describe_old_machine(const SetupBundle& bundle) {
     std::string text = "\nOnce the new machine runs, the others refuse the old one's ";
     text += bundle.plan.instance.empty() ? "protector key" : "protector and instance keys";
-    text += ", unless they run 0.3.0 or earlier.\nErase the old machine's disk.";
+    text += ".\nErase the old machine's disk.";
     if (!bundle.plan.instance.empty()) {
         text +=
             " It holds your validator keys, their passwords, and the admin certificate, which stays valid.\n"
@@ -178,13 +178,9 @@ Result<void> pack_replacement(const Layout& layout, const ClusterFolder& folder,
     const std::string name = bundle.name() + ".tar.gz";
     std::error_code ignored;
     fs::remove(layout.archives() / name, ignored);
-    HOLDFAST_TRY(const fs::path archive, pack_bundle(folder, layout.archives(), bundle));
+    HOLDFAST_TRY(pack_bundle(folder, layout.archives(), bundle));
     // A growth that has ended without this machine must not install the old one again.
     fs::remove(ssh_growth_marker(layout), ignored);
-    // Release 2644558 wrote the archive here, where scripts may expect it.
-    fs::create_directory(folder.path() / "archives", ignored);
-    fs::remove(folder.path() / "archives" / name, ignored);
-    fs::create_symlink(archive, folder.path() / "archives" / name, ignored);
     return success();
 }
 

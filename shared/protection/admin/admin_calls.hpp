@@ -71,7 +71,7 @@ struct IntegrityReport {
 [[nodiscard]] AdminCall<RecordList> with_own_bounds(AdminCall<RecordList> call, std::shared_ptr<Bound> highest);
 
 [[nodiscard]] AdminCall<std::vector<Halt>> halts_call();
-// The same with the halt records, which older protectors lack.
+// The same with the halt records.
 [[nodiscard]] AdminCall<HaltsResponse> halt_records_call();
 // Sends the request's disputes, and yields all that the member then knows.
 [[nodiscard]] AdminCall<std::vector<Dispute>> disputes_call(const DisputesRequest& request);

@@ -6,6 +6,7 @@
 #include "shared/base/notifier.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/protection/quorum_overlap.hpp"
+#include "shared/protection/release_check.hpp"
 #include "shared/protection/reports/error_message.hpp"
 
 namespace holdfast::protection {
@@ -15,6 +16,8 @@ namespace {
 constexpr Duration kRetryPauseFirst = std::chrono::milliseconds{200};
 constexpr Duration kRetryPauseMax = std::chrono::seconds{2};
 constexpr Duration kGraceAfterQuorum = std::chrono::seconds{2};
+
+bool is_worth_a_retry(const Error& error) { return is_unavailable(error.code) || error.code == ErrorCode::kTimeout; }
 
 }  // namespace
 
@@ -26,6 +29,7 @@ struct AdminClient::Round {
     std::vector<AdminRequest> requests;
     Reader reader;
     CallOptions options;
+    std::shared_ptr<std::set<std::string>> supported;
     std::vector<std::string> urls{};  // in the order of `results`
     std::vector<MemberResult> results{};
     std::size_t finished{0};
@@ -39,7 +43,8 @@ struct AdminClient::Round {
           quorum{client.cluster_.quorum},
           requests{std::move(to_send)},
           reader{std::move(read)},
-          options{std::move(chosen)} {
+          options{std::move(chosen)},
+          supported{client.supported_} {
         for (const ClusterMember& member : client.cluster_.members) {
             if (!options.members.empty() && std::ranges::count(options.members, member.name) == 0) continue;
             urls.push_back(member.url);
@@ -69,14 +74,25 @@ Task<bool> AdminClient::attempt(Round& round, std::size_t index, std::size_t& ne
         const AdminRequest& request = round.requests[next_request];
         const SteadyTime deadline =
             request.timeout ? std::min(attempt_ends, round.clock.steady() + *request.timeout) : attempt_ends;
-        net::HttpRequest message = round.http_request(index, request);
         result.status = 0;
         result.connection_problem.clear();
+        if (!round.supported->contains(result.member)) {
+            ClusterMember member{result.member, round.urls[index]};
+            const Result<bool> confirmed = co_await confirm_release(round.http, std::move(member), deadline);
+            if (!confirmed) {
+                result.problem = confirmed.error().message;
+                if (confirmed.error().code != ErrorCode::kUnsupportedRelease)
+                    result.connection_problem = without_context(confirmed.error());
+                co_return is_worth_a_retry(confirmed.error());
+            }
+            if (confirmed.value()) round.supported->insert(result.member);
+        }
+        net::HttpRequest message = round.http_request(index, request);
         const Result<net::HttpResponse> response = co_await round.http.send(std::move(message), deadline);
         if (!response) {
             result.problem = response.error().message;
             result.connection_problem = without_context(response.error());
-            co_return is_unavailable(response.error().code) || response.error().code == ErrorCode::kTimeout;
+            co_return is_worth_a_retry(response.error());
         }
         result.status = response.value().status;
         if (result.status == 404 && request.may_be_absent) continue;

@@ -77,6 +77,8 @@ private:
     Clock& clock_;
     net::HttpClient& http_;
     const Cluster& cluster_;
+    // The protectors that have reported a supported release. No other response counts before that.
+    std::shared_ptr<std::set<std::string>> supported_{std::make_shared<std::set<std::string>>()};
 
     template <class Read, class Values>
     static Reader bind_values(Read read, std::shared_ptr<Values> values) {

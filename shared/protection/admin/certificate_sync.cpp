@@ -73,7 +73,7 @@ net::HttpResponse CertificateSync::respond(const net::ServerRequest& request) co
     return {200, {{"content-type", "application/x-pem-file"}, {"etag", etag}}, certificates_->pem()};
 }
 
-// Failures are not logged: other requests report an unreachable protector, and 0.3.0 responds with 404.
+// Failures are not logged: other requests report an unreachable protector.
 Task<void> CertificateSync::follow(std::string url) {
     net::HttpResponse latest;
     for (;;) {

@@ -46,6 +46,8 @@ struct MemberStatus {
     bool locked_out{false};
     // It would refuse the next attestation of a key that a quorum approves.
     bool dissents{false};
+    // It runs, but its release is refused (release_check.hpp). It then counts as unreachable.
+    bool unsupported_release{false};
 
     // It responds with verdicts and promises, although they may all be refusals.
     [[nodiscard]] bool decides() const {

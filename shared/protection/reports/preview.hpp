@@ -21,7 +21,7 @@ namespace holdfast::protection {
 
 struct MemberPreview {
     bool available{false};
-    std::optional<std::vector<Verdict>> verdicts{};  // one per key; none from 0.2.0 and earlier
+    std::optional<std::vector<Verdict>> verdicts{};  // one per key; none if the request failed
 };
 
 struct Preview {

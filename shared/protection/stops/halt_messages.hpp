@@ -50,7 +50,7 @@ void write_halt_record(JsonWriter& out, const HaltRecord& halt);
 [[nodiscard]] Result<HaltExchangeResponse> parse_halt_exchange_response(std::string_view text);
 [[nodiscard]] Result<HaltsFile> parse_halts_file(std::string_view text);
 
-// The target of POST /v1/halts. Id and reason are in the query, because older protectors refuse unknown fields in the body.
+// The target of POST /v1/halts. Id and reason are in the query, because protectors refuse unknown fields in the body.
 [[nodiscard]] std::string halt_target(HaltReason reason, HaltId id);
 
 }  // namespace holdfast::protection

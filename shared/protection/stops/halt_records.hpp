@@ -124,7 +124,6 @@ private:
 struct HaltExchange {
     std::vector<HaltRecord> records{};  // of the protectors whose records differ from those sent
     bool quorum{false};                 // a quorum responded; only then are the other fields meaningful
-    bool keeps_records{false};          // one of them has halt records; older releases have only a flag per key
     // Keys that protectors refuse without a record, at so many that:
     std::set<PublicKey> blocked{};  // no quorum can approve them
     std::set<PublicKey> flagged{};  // no quorum of those that responded can

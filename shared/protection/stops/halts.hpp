@@ -19,7 +19,7 @@ struct Halt {
 struct HaltsResponse {
     std::string node;
     std::vector<Halt> halts;
-    std::vector<HaltRecord> records{};  // with &records=true; older protectors have none
+    std::vector<HaltRecord> records{};  // with &records=true
 };
 
 [[nodiscard]] std::string render(const HaltsResponse& answer);

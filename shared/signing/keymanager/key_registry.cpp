@@ -81,7 +81,6 @@ void write_pairing(JsonWriter& text, const PairingRecord& pairing) {
     text.object("keys", [&] {
         for (const auto& [name, key] : pairing.keys) text.member(name, key);
     });
-    text.list("older", pairing.older, [&](const std::string& name) { text.value(name); });
     text.decimal("open_until", pairing.open_until);
 }
 
@@ -90,7 +89,6 @@ Result<PairingRecord> read_pairing(const Json::Value& object) {
     const Json::Value& keys = part(object, "keys");
     if (!keys.isObject()) return failure(ErrorCode::kMalformed, "pairing: expected an object with keys");
     for (const std::string& name : keys.getMemberNames()) pairing.keys[name] = text_of(keys[name]);
-    for (const Json::Value& name : items(part(object, "older"))) pairing.older.insert(text_of(name));
     HOLDFAST_TRY(pairing.open_until, required_number(object, "open_until"));
     return pairing;
 }

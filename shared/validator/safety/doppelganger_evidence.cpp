@@ -51,7 +51,7 @@ Task<Result<SignatureRecords>> DoppelgangerWatch::read_records() {
     std::erase_if(never_attested_, [&](const PublicKey& key) { return last_signed(records.value(), key).has_value(); });
     if (records_read_) co_return records;
 
-    // Older protectors report one epoch at a time. For them, read only the last two epochs in which any key attested.
+    // A key without a recent record may have one from before an outage.
     const Epoch highest = std::min(records.value().highest_target(), now);
     Result<SignatureRecords> last = records;
     const auto lacks_record = [&records](const auto& watched) { return !records.value().latest_own(watched.first); };

@@ -119,25 +119,22 @@ Task<void> HaltWatch::exchange(SteadyTime deadline) {
     update_loaded_keys(*before);
 }
 
-// Older releases halt and lift a key with a flag alone. Returns the records that say the same.
+// Earlier releases stored a halt as a flag alone. Returns the records that say the same.
 std::vector<HaltRecord> HaltWatch::follow_flags(const protection::HaltExchange& exchange) {
     const WallTime now = clock_.now();
-    protection::Lift lift;
     std::vector<PublicKey> unrecorded;
     std::erase_if(flagged_, [&](const auto& entry) {
         if (exchange.flagged.contains(entry.first)) return false;
-        (records_->halts(entry.first) ? lift.keys : unrecorded).push_back(entry.first);
+        if (!records_->halts(entry.first)) unrecorded.push_back(entry.first);
         return true;
     });
     std::vector<HaltRecord> changes;
-    // Without a protector that records lifts, a flag that disappears is the only sign of one.
-    if (!exchange.keeps_records) changes = records_->lift(lift, now);
     if (!unrecorded.empty()) changes.push_back(removal_of(unrecorded, now));
     HaltRecord older{protection::kOlderHaltsId};
     for (const PublicKey& key : exchange.blocked) {
         flagged_.try_emplace(key, known_ ? now : WallTime{});
         // After a lift, the flag may be one that the lift has yet to reach.
-        if (exchange.keeps_records && !records_->listed().contains(key) && !records_->lifted_at(key)) older.keys.insert(key);
+        if (!records_->listed().contains(key) && !records_->lifted_at(key)) older.keys.insert(key);
     }
     if (!older.keys.empty()) changes.push_back(std::move(older));
     return changes;
@@ -200,7 +197,7 @@ bool HaltWatch::merge(const std::vector<HaltRecord>& changes) {
 
 void HaltWatch::update_loaded_keys(const protection::HaltRecords& before) {
     if (records_->halts_installation()) {
-        // Older protectors need the keys, and the operator sees them.
+        // The record lists the keys, so that the operator sees them.
         std::vector<PublicKey> keys;
         for (const PublicKey& key : keys_()) keys.push_back(quorum_.recorded_key(key));
         std::erase_if(keys, [this](const PublicKey& key) { return flagged_.contains(key); });

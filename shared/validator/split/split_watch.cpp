@@ -69,7 +69,6 @@ void SplitWatch::read_heartbeats() {
     if (current.empty()) return;
     std::ranges::stable_sort(current, {}, &protection::Heard::age);
     protection::Heartbeat beat = current.front().beat;
-    // Protectors of earlier releases relay no note, and the first release no head.
     for (const protection::Heard& heard : current) {
         if (heard.beat.instance != beat.instance) continue;
         if (!beat.head) beat.head = heard.beat.head;

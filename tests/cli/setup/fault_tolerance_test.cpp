@@ -31,10 +31,6 @@ TEST(FaultTolerance, ClientBugs_DependOnNodesAndThreshold) {
     EXPECT_THAT(describe_client_bugs(pair_with(three, three)), HasSubstr("is outvoted"));
     EXPECT_THAT(describe_client_bugs(pair_with(two, two, 1)), HasSubstr("the validators follow"));
     EXPECT_THAT(describe_client_bugs(pair_with({kLocal}, {two[0]})), HasSubstr("the validators follow"));
-    own.instances.back().version = "0.3.0+fd46cc1";
-    EXPECT_THAT(describe_client_bugs(own), HasSubstr("10.0.0.2 runs 0.3.0+fd46cc1, which does not hold"));
-    own.instances.back().version = "0.30.0";
-    EXPECT_THAT(describe_client_bugs(own), HasSubstr("until you decide"));
     own.instances.back().may_hold = false;
     EXPECT_THAT(describe_client_bugs(own), HasSubstr("the validators follow"));
     own.instances.pop_back();

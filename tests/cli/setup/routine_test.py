@@ -327,7 +327,7 @@ class LostMachines(PairTest):
         self.assertIn("run this on the machine of the other instance", self.machines["primary"].holdfast(*words, code=1))
         secondary.holdfast(*words)
         new = self.machines["primary"] = Machine(self.run_, "new-primary")
-        new.holdfast("setup", "install", self.run_.path("pair/cluster/archives/primary.tar.gz"), "--beacon-nodes", self.chain.nodes[0],
+        new.holdfast("setup", "install", secondary.settings("archives/primary.tar.gz"), "--beacon-nodes", self.chain.nodes[0],
                      "--status-port", new.status_port)
         self.assert_blocks_pay(NEW)
         wait_until(lambda: set(self.recipients("primary").values()) == {NEW}, LONG, "the new primary to get the settings")

@@ -120,6 +120,27 @@ TEST_F(HttpTransports, ToAllAndToOne_OnceEach) {
     EXPECT_TRUE(peers[0].received.empty());
 }
 
+TEST_F(HttpTransports, NodeBefore050_IsNamedAndIgnored_UntilItIsUpgraded) {
+    TransportSettings old = settings(1);
+    old.version = "0.4.0+8e54cab";
+    start(settings(0));
+    start(std::move(old));
+    ASSERT_TRUE(run_until([this] { return !peers[0].transport->view().nodes[1].version.empty(); }));
+    EXPECT_EQ(peers[0].transport->view().obstacle(1), "incompatible release");
+    EXPECT_EQ(mismatch_of(peers[0].transport->view(), 1),
+              "node 1 runs Holdfast 0.4.0+8e54cab, which this release refuses: upgrade it to 0.5.0 first");
+    ASSERT_TRUE(run_until([this] { return peers[1].transport->view().nodes[0].reached; }));
+    peers[1].transport->send(Lane::kPriority, body("old"), 0);
+    turn_for(200ms);
+    run(peers[1].transport->stop());
+    peers[1].transport.reset();
+    TransportSettings upgraded = settings(1);
+    upgraded.version = "0.5.0+cd8e1f7";
+    start(std::move(upgraded)).transport->send(Lane::kPriority, body("upgraded"), 0);
+    ASSERT_TRUE(run_until([this] { return !peers[0].received.empty(); }));
+    EXPECT_THAT(peers[0].received, ElementsAre("1 upgraded"));
+}
+
 TEST_F(HttpTransports, BrokenLink_PeersRelay) {
     for (std::size_t node = 0; node < kNodes; ++node) {
         TransportSettings with = settings(node);

@@ -6,6 +6,7 @@
 
 #include "healthcheck/other_instance.hpp"
 #include "healthcheck/pair/rules.hpp"
+#include "healthcheck/problems/own_problems.hpp"
 #include "healthcheck/problems/problem_list.hpp"
 #include "shared/health/problems.hpp"
 #include "tests/healthcheck/page/some_status.hpp"
@@ -36,15 +37,6 @@ TEST(StatusVerdict, HealthyPair) {
     EXPECT_TRUE(verdict.signing && verdict.failover_ready);
     EXPECT_EQ(verdict.signing_text, "yes, by alpha, for 4 active validators");
     EXPECT_EQ(verdict.action, "");
-}
-
-TEST(StatusVerdict, ASecondaryThatDoesNotReportItsPause_QualifiesTheClaim) {
-    StatusDocument status = some_status();
-    status.peer.reset();
-    status.other.value().redundancy = Redundancy::kUnknown;
-    EXPECT_THAT(verdict_for(status).failover_text, HasSubstr("unless holdfast status shows a pause there"));
-    status.other.value().redundancy = Redundancy::kReady;
-    EXPECT_THAT(verdict_for(status).failover_text, testing::EndsWith("can take over"));
 }
 
 TEST(StatusVerdict, EveryStop_IsNotGreenAndHasItsRemedy) {
@@ -99,11 +91,13 @@ TEST(StatusVerdict, WaitingStandby_NeedsNoActionAtEitherInstance) {
     wait.planned_until = status.now + std::chrono::minutes{10};
     status.other = OtherInstance{"beta", true, false, false};
     status.other_health = HealthSummary{.checks = {wait}};
+    status.other_problems = find_check_problems(status.other_health->checks, false, status.now);
     status.comparison.peer.deficit.kind = Deficit::Kind::kKeys;
     EXPECT_EQ(verdict_for(status).action, "");
     EXPECT_EQ(verdict_for(status).failover_text,
               "NOT READY: beta cannot take over; its doppelganger check ends by 10:40:00 UTC");
     status.other_health->checks.push_back({"clock", false, status.now, "2 s behind the nodes"});
+    status.other_problems = find_check_problems(status.other_health->checks, false, status.now);
     EXPECT_THAT(verdict_for(status).action, HasSubstr("the clock is wrong"));
 
     StatusDocument standby = some_status();
@@ -159,7 +153,7 @@ TEST(StatusVerdict, AnyNumberOfFailuresFitsIntoAPoll) {
 TEST(StatusVerdict, ABrokenLinkIsNoOutage) {
     StatusDocument status = some_status();
     status.comparison.by_heartbeats = true;
-    EXPECT_EQ(verdict_for(status).action, "") << "an older secondary sends no report";
+    EXPECT_EQ(verdict_for(status).action, "") << "the secondary has not said that the link is down";
     status.other.value().redundancy = Redundancy::kUnconfirmed;
     const std::string at_primary = verdict_for(status).action;
     EXPECT_THAT(at_primary, StartsWith("The secondary cannot connect to the primary"));

@@ -344,15 +344,6 @@ TEST(Problems, AnUnknownOrUnscheduledLastForkIsNoProblem) {
     }
 }
 
-TEST(Problems, AnOlderSecondaryNamesItsLastForkInACheck) {
-    StatusDocument status = installed_status();
-    status.health.configuration.last_fork = gloas_at(6);
-    const std::string detail = std::string{"last fork that the beacon nodes know: "} + kFulu + " at the secondary, " +
-                               gloas_at(6) + " at the primary; upgrade the outdated nodes";
-    status.other_health = HealthSummary{.checks = {{"configuration", false, status.now, detail}}};
-    EXPECT_THAT(title_of(only(status)), testing::StartsWith("On the secondary's machine, the beacon node does not know"));
-}
-
 TEST(Problems, MissingAlarmsAreAdvice) {
     InstalledPair pair;
     pair.secondary.facts.lacks_notifications = true;
@@ -363,12 +354,12 @@ TEST(Problems, MissingAlarmsAreAdvice) {
     EXPECT_TRUE(is_advisory(pair.cause()));
 }
 
-TEST(Problems, AnOlderInstanceIsJudgedByItsChecks) {
+TEST(Problems, ARefusedProtectorIsNoOutage) {
     StatusDocument status = installed_status();
-    status.other_health = HealthSummary{.checks = {{"clock", false, status.now, "2 s behind"}}};
-    EXPECT_THAT(title_of(only(status)), testing::StartsWith("On the secondary's machine, the clock is wrong"));
-    status.other_health->checks.front().name = "of_a_later_release";
-    EXPECT_EQ(only(status).code, ProblemCode::kUnknown);
+    status.protectors[2].reachable = false;
+    status.protectors[2].unsupported_release = true;
+    EXPECT_EQ(only(status).code, ProblemCode::kUnsupportedRelease);
+    EXPECT_EQ(only(status).subject, status.protectors[2].name);
 }
 
 TEST(Problems, APauseIsPlannedOnlyWithAnEnd) {

@@ -49,9 +49,8 @@ SlotReport report_of(std::uint64_t slot, std::uint8_t head, std::size_t attested
     return report;
 }
 
-std::string status_of(std::vector<SlotReport> recent, std::string version = "0.3.0") {
+std::string status_of(std::vector<SlotReport> recent) {
     healthcheck::StatusDocument status;
-    status.health.configuration.version = std::move(version);
     status.recent = std::move(recent);
     return render(status);
 }
@@ -157,17 +156,14 @@ TEST_F(DrillTest, FailsAfterTwoEpochsWithoutAComparison) {
     EXPECT_THAT(writer.lines[63], HasSubstr(R"("same":false,"note":"nothing was compared)"));
 }
 
-TEST_F(DrillTest, OnlyOneReleaseMayCountMoreDuties) {
+TEST_F(DrillTest, AnotherNumberOfDutiesIsADifference) {
     recent = {report_of(101, 1, 0), report_of(100, 1, 0)};
     for (SlotReport& report : recent) report.due = 7;
-    run(2);
-    for (const char* version : {"0.2.0+5114cf6", "0.2.0+2644558"}) {
-        primary.answer("/status", 200, status_of({report_of(101, 1, 7), report_of(100, 1, 7)}, version));
-        time.advance(kSlotTime);
-    }
-    ASSERT_THAT(writer.lines, SizeIs(3));
-    EXPECT_THAT(writer.lines[0], HasSubstr(R"("same":true)"));
-    EXPECT_THAT(writer.lines[1], HasSubstr("the number of duties differs"));
+    run(1);
+    primary.answer("/status", 200, status_of({report_of(101, 1, 7), report_of(100, 1, 7)}));
+    time.advance(kSlotTime);
+    ASSERT_THAT(writer.lines, SizeIs(2));
+    EXPECT_THAT(writer.lines[0], HasSubstr("the number of duties differs"));
 }
 
 TEST_F(DrillTest, FailsIfTheStandbyCouldNotSignOrPropose) {

@@ -1,5 +1,5 @@
-// Goal: keystores reach only the paired instance, also through an upgrade or a replacement, and of two changes the later wins.
-// Method: managers on the virtual clock. An older version is a manager without the envelope, as it was released.
+// Goal: keystores reach only the paired instance, also through a replacement, and of two changes the later wins.
+// Method: managers on the virtual clock.
 #include "instance/keymanager/key_sync.hpp"
 
 #include <gmock/gmock.h>
@@ -59,24 +59,9 @@ struct KeySyncTest : ::testing::Test {
     }
     Result<void> synchronise() { return synchronise(primary, secondary); }
 
-    static std::string as_older_version(std::string message) {
-        for (std::size_t at = message.find(",\"changed\""); at != std::string::npos; at = message.find(",\"changed\"")) {
-            message.erase(at, message.find(']', at) + 1 - at);
-        }
-        return message;
-    }
-    Result<void> synchronise_older_secondary(ManagedInstance& older) {
-        const std::string request = as_older_version(env.run(older.manager->write_sync_message("primary")).value());
-        HOLDFAST_TRY(const std::string response, env.run(primary.sync->respond(request, false)));
-        HOLDFAST_TRY(env.run(older.manager->read_sync_message(as_older_version(response))));
-        return success();
-    }
-    Result<void> synchronise_older_primary() {
-        HOLDFAST_TRY(const std::string request, env.run(secondary.sync->write_request()));
-        HOLDFAST_TRY(env.run(primary.manager->read_sync_message(as_older_version(request))));
-        const std::string response = as_older_version(env.run(primary.manager->write_sync_message("secondary")).value());
-        HOLDFAST_TRY(env.run(secondary.sync->read_response(response, false)));
-        return success();
+    // As 0.2.0+5114cf6 sends it: the message without an envelope.
+    Result<std::string> send_unencrypted(ManagedInstance& sender) {
+        return env.run(primary.sync->respond(env.run(sender.manager->write_sync_message("primary")).value(), false));
     }
 
     void set(ManagedInstance& instance, Setting setting, const signing::KeySettings& choice) {
@@ -121,17 +106,26 @@ TEST_F(KeySyncTest, TheTagIsConstantUntilTheOtherInstanceNeedsAMessage) {
     EXPECT_THAT(settled_tag(), ::testing::Not(::testing::AnyOf("", before_restart)));
 }
 
-TEST_F(KeySyncTest, AVersionThatIgnoresAlarmsIsNamedUntilItIsUpgraded) {
-    std::string older = env.run(secondary.manager->write_sync_message("primary")).value();
+TEST_F(KeySyncTest, AReleaseBefore050_GetsAndChangesNothing_UntilItIsUpgraded) {
+    ASSERT_TRUE(synchronise());
+    primary.import({sealed(0)});
+    secondary.import({sealed(1)});
+    // As 0.4.0 sends it: encrypted, but without the alarm settings.
+    std::string message = env.run(secondary.manager->write_sync_message("primary")).value();
     const std::string_view field = R"(,"alarms":{})";
-    older.erase(older.find(field), field.size());
-    ASSERT_TRUE(env.run(primary.manager->read_sync_message(older)));
-    EXPECT_EQ(primary.manager->partner_without_alarms(), "");
-    ASSERT_TRUE(env.run(primary.manager->set_alarms({{kNotifyOption, AlarmValue{"https://a.example/secret"}}})));
-    EXPECT_EQ(primary.manager->partner_without_alarms(), "secondary");
-    const std::string upgraded = env.run(secondary.manager->write_sync_message("primary")).value();
-    ASSERT_TRUE(env.run(primary.manager->read_sync_message(upgraded)));
-    EXPECT_EQ(primary.manager->partner_without_alarms(), "");
+    message.erase(message.find(field), field.size());
+    const std::string encrypted =
+        PairingKey::load(secondary.manager->files().folder()).value().encrypt(primary.pairing_key(), message).value();
+    const std::string request = R"({"from":"secondary","pairing_key":")" + secondary.pairing_key() + R"(","to":")" +
+                                primary.pairing_key() + R"(","encrypted":")" + encrypted + R"("})";
+    const std::string refusal =
+        "secondary runs a release of Holdfast before 0.5.0, which this release refuses: upgrade it to 0.5.0 first";
+    EXPECT_EQ(env.run(primary.sync->respond(request, false)).error().message, refusal);
+    EXPECT_EQ(send_unencrypted(secondary).error().message, refusal);
+    EXPECT_EQ(primary.sync->refusal(), refusal);
+    EXPECT_FALSE(primary.signs(key_of(1)));
+    ASSERT_TRUE(synchronise());
+    EXPECT_TRUE(primary.signs(key_of(1)));
 }
 
 TEST_F(KeySyncTest, KeystoresTravelEncrypted_InBothDirections) {
@@ -161,12 +155,12 @@ TEST_F(KeySyncTest, ACertificateAlone_GetsAndChangesNothing_AlsoAfterARestart) {
     for (const std::string name : {"secondary", "other"}) {
         SyncedInstance stranger{env, name, directory / ("stranger-" + name)};
         set(stranger, Setting::kFeeRecipient, {kLater});
+        EXPECT_EQ(send_unencrypted(stranger).error().code, ErrorCode::kRefused);
         EXPECT_EQ(synchronise(primary, stranger).error().code, ErrorCode::kRefused);
-        EXPECT_EQ(synchronise_older_secondary(stranger).error().code, ErrorCode::kRefused);
         // The partner's public key is no secret.
         std::string claim = env.run(stranger.manager->write_sync_message("")).value();
         claim.insert(1, R"("pairing_key":")" + secondary.pairing_key() + R"(",)");
-        EXPECT_THAT(env.run(primary.sync->respond(claim, false)).value(), ::testing::HasSubstr(R"("keys":[])"));
+        EXPECT_THAT(env.run(primary.sync->respond(claim, false)).value(), ::testing::Not(::testing::HasSubstr("encrypted")));
         EXPECT_FALSE(stranger.signs(key_of(0)));
     }
     EXPECT_THAT(primary.sync->refusal(), ::testing::HasSubstr("is not paired with other"));
@@ -190,7 +184,6 @@ TEST_F(KeySyncTest, AlteredReflectedOrForeignMessagesAreRejected) {
 
 TEST_F(KeySyncTest, AFirstPartnerNeedsApprovalAfterADay_AndARestartDoesNotExtendIt) {
     primary.import({sealed(0)});
-    EXPECT_FALSE(synchronise_older_secondary(secondary)) << "it would get the keystore unencrypted";
     env.time.advance(std::chrono::hours{24});
     primary.start();
     EXPECT_FALSE(synchronise());
@@ -228,43 +221,6 @@ TEST_F(KeySyncTest, TheTokenReplacesTheApproval) {
     ASSERT_TRUE(synchronise());
     SyncedInstance replacement{env, "secondary", directory / "replacement"};
     EXPECT_TRUE(synchronise(primary, replacement, true));
-}
-
-TEST_F(KeySyncTest, Upgrade_PrimaryFirst) {
-    ASSERT_TRUE(synchronise_older_secondary(secondary));
-    env.time.advance(std::chrono::hours{48});
-    primary.import({sealed(0)});
-    ASSERT_TRUE(synchronise_older_secondary(secondary));
-    EXPECT_TRUE(secondary.signs(key_of(0)));
-    secondary.start();
-    EXPECT_TRUE(synchronise());
-    EXPECT_FALSE(synchronise_older_secondary(secondary));
-    set(primary, Setting::kFeeRecipient, {kLater});
-}
-
-TEST_F(KeySyncTest, Upgrade_SecondaryFirst) {
-    primary.import({sealed(0)});
-    secondary.import({sealed(1)});
-    ASSERT_TRUE(synchronise_older_primary());
-    ASSERT_TRUE(synchronise_older_primary());
-    EXPECT_TRUE(secondary.signs(key_of(0)) && primary.signs(key_of(1)));
-    env.time.advance(std::chrono::hours{48});
-    primary.start();
-    secondary.import({sealed(2)});
-    ASSERT_TRUE(synchronise());
-    EXPECT_TRUE(primary.signs(key_of(2)));
-    EXPECT_FALSE(synchronise_older_primary());
-}
-
-TEST_F(KeySyncTest, WithAnOlderPartner_ASettingIsAcknowledgedOnlyInContact) {
-    ASSERT_TRUE(synchronise_older_secondary(secondary));
-    primary.start();
-    EXPECT_EQ(env.run(primary.manager->set_setting(key_of(0), Setting::kFeeRecipient, {kEarlier})).error().code,
-              ErrorCode::kUnavailable);
-    EXPECT_TRUE(primary.manager->key_registry().choice(key_of(0)).empty());
-    const auto result = env.begin(primary.manager->set_setting(key_of(0), Setting::kFeeRecipient, {kEarlier}));
-    ASSERT_TRUE(synchronise_older_secondary(secondary));
-    ASSERT_TRUE(*result && result->value());
 }
 
 TEST_F(KeySyncTest, TheLaterChangeWins_AtEitherInstance) {

@@ -199,7 +199,7 @@ TEST_F(ManagerTest, Pair_DeleteWaitsUntilTheOtherHasStoppedSigning) {
     EXPECT_FALSE(secondary.signs(key_of(0)));
 }
 
-// An older version, or a pair without certificates and with two tokens: the key may be in its configuration.
+// A pair without certificates and with two tokens: the key may be in its configuration.
 TEST_F(ManagerTest, InstanceThatNeverSyncs_TheProtectorsHaltTheKey) {
     primary.import({sealed(0), sealed(1)});
     EXPECT_EQ(primary.remove(key_of(0)).statuses.front(), (Status{"deleted", ""}));

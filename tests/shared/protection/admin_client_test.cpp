@@ -24,6 +24,7 @@ struct MockMember {
     bool down{false};
     std::vector<Halt> halts{};
     std::size_t requests{0};
+    std::string version{"holdfast-protector 0.5.0+cd8e1f7"};
 };
 
 class MockMembers final : public net::HttpClient {
@@ -58,6 +59,7 @@ private:
         if (path != "/v1/status") return net::make_error(404, "not found");
         StatusAnswer status;
         status.node = member.node;
+        status.version = member.version;
         status.state = "voting";
         return json(render(status));
     }
@@ -121,7 +123,7 @@ TEST_F(AdminClientTest, RetriesUnavailableMembers_ButNotRejections) {
     const auto replies = run(resume_call({}), {.retry_for = seconds{15}, .members = {"p3"}}, milliseconds{10});
     ASSERT_EQ(replies.size(), 1U);
     EXPECT_EQ(replies[0].status, 404);
-    EXPECT_EQ(members.at["p4"].requests, 1U);
+    EXPECT_EQ(members.at["p4"].requests, 2U) << "its release, and its halts";
 }
 
 TEST_F(AdminClientTest, QuorumSuffices_StoppedMemberIsNotRetried) {
@@ -131,6 +133,7 @@ TEST_F(AdminClientTest, QuorumSuffices_StoppedMemberIsNotRetried) {
 }
 
 TEST_F(AdminClientTest, QuorumSuffices_SlowMemberCountsAndHungMemberIsDropped) {
+    run(halts_call(), {}, seconds{1});  // the first call also asks for the release
     members.at["p4"].delay = seconds{1};
     EXPECT_EQ(count_ok(run(halts_call(), {.quorum_suffices = true}, seconds{3})), 4U);
     members.at["p4"].delay = seconds{60};
@@ -141,6 +144,13 @@ TEST_F(AdminClientTest, QuorumSuffices_RetriesUntilThereIsOne) {
     members.at["p3"].unavailable_for = 5;
     members.at["p4"].down = true;
     EXPECT_EQ(count_ok(run(halts_call(), {.retry_for = seconds{15}, .quorum_suffices = true}, seconds{8})), 3U);
+}
+
+TEST_F(AdminClientTest, ProtectorBefore050_GetsNoRequestAndNoRetry) {
+    members.at["p2"].version = "holdfast-protector 0.4.0+8e54cab";
+    EXPECT_EQ(list_problems(run(halts_call(), {.retry_for = seconds{15}}, seconds{1})),
+              "p2: protector p2 runs Holdfast 0.4.0+8e54cab, which this release refuses: upgrade it to 0.5.0 first");
+    EXPECT_EQ(members.at["p2"].requests, 1U);
 }
 
 TEST_F(AdminClientTest, KeyIsBlockedWhenNoQuorumIsLeft) {

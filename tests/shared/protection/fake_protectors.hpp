@@ -33,10 +33,11 @@ struct FakeProtector {
     Floor floor;       // only said
     std::string twin;  // the same
     Position position{1, 1};
+    std::string version{"v1"};
     std::map<PublicKey, ValidatorRecord> records;
     std::set<PublicKey> halted;
     Heartbeats heartbeats;
-    std::optional<Epoch> records_from;   // sent with a promise; older protectors send none
+    std::optional<Epoch> records_from;   // sent with a promise
     std::vector<net::HttpRequest> seen;  // requests with verdicts, as they came
 
     net::HttpResponse answer(const net::HttpRequest& request, const std::string& path, SteadyTime now) {
@@ -64,7 +65,7 @@ private:
         ++status_requests;
         StatusAnswer said;
         said.node = node;
-        said.version = "v1";
+        said.version = version;
         said.cluster = cluster;
         said.genesis_validators_root = genesis_validators_root;
         said.mode = mode;

@@ -36,6 +36,20 @@ struct QuorumTakeoverTest : QuorumClientFixture {
     Result<AdoptionPlan> adopt(Epoch target) { return run(second->adoption(target, clock.steady() + seconds{2})); }
 };
 
+TEST_F(QuorumTakeoverTest, ProtectorsBefore050_CountForNothing_UntilTheyAreUpgraded) {
+    protector(2).version = protector(3).version = "holdfast-protector 0.4.0+8e54cab";
+    group.spawn("refresh", second->refresh(clock.steady() + seconds{1}));
+    time.advance(seconds{1});
+    const Result<Promise> refused = acquire(*second);
+    ASSERT_FALSE(refused);
+    EXPECT_THAT(refused.error().message, HasSubstr("runs Holdfast 0.4.0+8e54cab, which this release refuses"));
+    EXPECT_EQ(protector(2).tenure.generation, 0U) << "it was not even asked";
+    EXPECT_EQ(std::ranges::count(second->members(), true, &MemberStatus::unsupported_release), 2);
+    protector(2).version = "holdfast-protector 0.5.0+unknown";
+    EXPECT_TRUE(acquire(*second));
+    EXPECT_EQ(std::ranges::count(second->members(), true, &MemberStatus::unsupported_release), 1);
+}
+
 TEST_F(QuorumTakeoverTest, Acquire_AsksAboveAllAndSaysWhatIsRecorded) {
     protector(3).tenure = {8, "old", {}};
     decide(attestation_data(1, 5, 3), keys(1));

@@ -55,8 +55,6 @@ public:
     std::optional<protection::BlockMark> latest_block;
     std::set<PublicKey> halted;
     protection::HaltRecords halts;  // `halted` follows them
-    bool keeps_halt_records{true};
-    std::set<PublicKey> flags_sent;
     protection::Disputes disputes;  // recorded, but not enforced
     std::function<protection::Beat()> beat;
     std::size_t beats_now{0};
@@ -175,17 +173,12 @@ public:
         protection::HaltExchange exchange;
         if (!available) co_return exchange;
         exchange.quorum = true;
-        exchange.keeps_records = keeps_halt_records;
-        if (keeps_halt_records) merge_halts(known->all());
+        merge_halts(known->all());
         exchange.records = halts.all();
         for (const PublicKey& key : halted) {
             if (!halts.listed().contains(key)) exchange.blocked.insert(key);
         }
         exchange.flagged = exchange.blocked;
-        // As the real client does for older protectors.
-        for (const PublicKey& key : known->listed()) {
-            if (!keeps_halt_records && flags_sent.insert(key).second) halted.insert(key);
-        }
         co_return exchange;
     }
     Task<protection::DisputeExchange> exchange_disputes(std::vector<protection::Dispute> known,

@@ -85,12 +85,10 @@ TEST_F(HaltWatchTest, LiftAtAProtectorWithASlowClock_StillCountsAsAnImportNow) {
 }
 
 TEST_F(HaltWatchTest, FlagOfAnOlderRelease_GetsItsOwnRecordDuringAHaltOfTheInstallation) {
-    quorum.keeps_halt_records = false;
     quorum.halted = {key_of(1)};
     start();
     halts->halt_installation(7, HaltReason::kSlashing, "");
     next_slot();
-    quorum.keeps_halt_records = true;
     next_slot();
     next_slot();
     EXPECT_TRUE(halts->halted_for(key_of(1), HaltReason::kUnspecified));
@@ -140,23 +138,6 @@ TEST_F(HaltWatchTest, FlagOfAnOlderRelease_BecomesARecord) {
     restore_protectors({});
     next_slot();
     EXPECT_THAT(quorum.halted, ElementsAre(key_of(1)));
-}
-
-TEST_F(HaltWatchTest, OnlyOlderProtectors_AClearedFlagIsALiftEvenAcrossARestart) {
-    quorum.keeps_halt_records = false;
-    quorum.halted = {key_of(0)};
-    start();
-    halts->halt_keys(7, HaltReason::kSecondSigner, {key_of(1)}, "");
-    next_slot();
-    next_slot();
-    ASSERT_THAT(quorum.halted, ElementsAre(key_of(0), key_of(1)));
-    stop_tasks();
-    quorum.halted.clear();
-    start();
-    next_slot();
-    EXPECT_THAT(lifted, ElementsAre(key_of(0), key_of(1)));
-    EXPECT_TRUE(quorum.halted.empty());
-    EXPECT_FALSE(halts->unless_imported_since(key_of(0), Epoch{10}));
 }
 
 }  // namespace
