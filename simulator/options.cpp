@@ -131,9 +131,8 @@ void add_chain_options(CLI::App& app, Texts& texts) {
 void add_run_options(CLI::App& app, Options& options, Texts& texts) {
     SimulationOptions& simulation = options.simulation;
     app.add_option("--nodes", simulation.nodes, "number of beacon nodes")->check(CLI::Range(1, 100))->capture_default_str();
-    CLI::Option* clients = app.add_option("--clients", texts.makes,
-                                          "consensus clients that the nodes imitate, in rotation: teku,lighthouse,prysm/7.1.2");
-    app.add_option("--makes", texts.makes, "alias of --clients")->excludes(clients);
+    app.add_option("--clients", texts.makes,
+                   "consensus clients that the nodes imitate, in rotation: teku,lighthouse,prysm/7.1.2");
     app.add_option("--address", simulation.address, "listen address of the nodes; 0.0.0.0 means all interfaces")
         ->capture_default_str();
     app.add_option("--not-upgraded", texts.not_upgraded,

@@ -75,8 +75,8 @@ void declare(OptionSet& set, TakeArguments& arguments) {
                 .in_file = false},
                arguments.no_receipts);
     set.toggle({.name = "yes", .help = "with --no-receipts: skip the confirmation", .in_file = false}, arguments.yes);
-    set.alias("nobody-lies", "assume-honest");
-    set.alias("no-letters", "no-receipts");
+    set.former_name("nobody-lies", "assume-honest");
+    set.former_name("no-letters", "no-receipts");
 }
 
 Result<HistoryImport> take(const TakeArguments& arguments, const std::string& path, const Words& files) {

@@ -46,7 +46,7 @@ void declare_key_source(OptionSet& set, KeySource& options, Identity::Need need)
               .help = "slashing-protection file (EIP-3076) of the previous client; `none` if the keys have never signed",
               .standard = "slashing_protection.json in the --from folder, if present"},
              options.history);
-    set.alias("history", "slashing-protection-file");
+    set.former_name("history", "slashing-protection-file");
     set.toggle({.name = "new-validators",
                 .help = "confirm that keys missing from the slashing-protection file have never signed",
                 .in_file = false},

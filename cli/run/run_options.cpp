@@ -112,7 +112,7 @@ std::optional<int> read_run_options(const Words& words, const std::vector<std::s
               .help = "slashing-protection data (EIP-3076) of the previous client; imported again if it changes",
               .standard = "none"},
              options.history);
-    set.alias("history", "slashing-protection-file");
+    set.former_name("history", "slashing-protection-file");
     set.number({.name = "earnings-days", .value = "DAYS", .help = "number of days for which earnings are kept"},
                settings.history, {1, 3650});
     set.number({.name = "protector-port", .value = "PORT", .help = "loopback port of the protector"}, options.protector_port,

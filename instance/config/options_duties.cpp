@@ -112,7 +112,7 @@ void add_duties(OptionSet& options, Settings& settings) {
                   .help = "run as the DV cluster node defined by this directory (see `holdfast distributed create`)",
                   .standard = "none"},
                  settings.cluster_node);
-    options.alias("cluster-node", "dv-node-dir");
+    options.former_name("cluster-node", "dv-node-dir");
     options.text({.name = "clients-listen",
                   .value = "ADDRESS:PORT",
                   .help = "with --dv-node-dir, loopback address of the validator API for third-party validator clients that "
@@ -150,7 +150,8 @@ void add_duties(OptionSet& options, Settings& settings) {
                     .standard = "not recorded",
                     .alias_of = "history"},
                    settings.history, {1, kHistoryMax});
-    options.number({.name = "history", .value = "DAYS", .help = "alias of --earnings-days", .standard = "not recorded"},
+    // Setup has stored this name. In a file that has both, it wins.
+    options.number({.name = "history", .value = "DAYS", .help = "former name of --earnings-days", .hidden = true},
                    settings.history, {1, kHistoryMax});
 }
 

@@ -127,13 +127,13 @@ void OptionSet::duration(OptionInfo info, Duration& target, Duration min, Durati
     });
 }
 
-void OptionSet::alias(std::string name, std::string_view option) {
+void OptionSet::former_name(std::string name, std::string_view option) {
     const Option* original = find(option);
     HOLDFAST_ASSERT(original != nullptr && find(name) == nullptr);
     Option copy = *original;
     copy.info.alias_of = original->info.name;
     copy.info.name = std::move(name);
-    copy.info.help = "alias of --" + original->info.name;
+    copy.info.hidden = true;
     copy.info.standard.clear();
     copy.info.required = false;
     options_.push_back(std::move(copy));
@@ -168,6 +168,7 @@ std::vector<OptionInfo> OptionSet::options() const {
 
 std::string OptionSet::help(std::string_view operands, bool everything) const {
     std::vector<OptionInfo> infos = options();
+    std::erase_if(infos, [](const OptionInfo& info) { return info.hidden; });
     const std::size_t hidden = std::erase_if(infos, [&](const OptionInfo& info) {
         return !everything && !common_.empty() && !info.required && std::ranges::find(common_, info.name) == common_.end();
     });

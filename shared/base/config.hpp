@@ -38,6 +38,7 @@ struct OptionInfo {
     // This is a second name for that option, which gets its value. In the same file or environment that option wins; as
     // flags they must not differ.
     std::string alias_of{};
+    bool hidden{false};  // left out of the help
 };
 
 // One sentence each; where an option is to blame it starts with its name and a colon.
@@ -70,8 +71,9 @@ public:
     template <class T>
     void choice(const OptionInfo& info, T& target, std::vector<std::pair<std::string, T>> allowed);
 
-    // A second name for `option`, which must be declared already.
-    void alias(std::string name, std::string_view option);
+    // The name that `option`, which must be declared already, had in earlier releases. Configuration files are stored data, so
+    // it still works there. As a flag or a variable, it gets an error that names `option`.
+    void former_name(std::string name, std::string_view option);
 
     // Also declares the options of `other`, with its targets but not its checks. Names that are declared here or listed in
     // `except` are skipped.

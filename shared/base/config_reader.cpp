@@ -63,6 +63,8 @@ std::string line_of(const std::string& path, const toml::source_region& where) {
 // One of a few words.
 bool is_word(const OptionInfo& info) { return info.value == "WORD"; }
 
+bool is_former_name(const OptionInfo& info) { return info.hidden && !info.alias_of.empty(); }
+
 // CLI11 stops at its first problem, so it is asked to take every flag any number of times, with or without a value.
 void declare(CLI::App& app, const std::string& name, bool toggle) {
     if (toggle) {
@@ -113,7 +115,9 @@ void OptionReader::read_flag(const std::string& name, const std::vector<std::str
         return;
     }
     const OptionSet::Option* option = set_.find(name);
-    if (given.size() > 1) {
+    if (option != nullptr && is_former_name(option->info)) {
+        blame(option->info.alias_of, "--" + name + " has been renamed: use --" + option->info.alias_of);
+    } else if (given.size() > 1) {
         blame(name, name + ": is given twice");
     } else if (option != nullptr && option->info.may_be_empty) {
         values_[name] = Parts{given.empty() ? std::string{} : given.front()};
@@ -161,6 +165,10 @@ void OptionReader::read_variables() {
         if (name == "config" && file_.empty()) file_ = variable.value;
         const OptionSet::Option* option = set_.find(name);
         if (option == nullptr || values_.contains(name) || blamed(name)) continue;
+        if (is_former_name(option->info)) {
+            blame(name, variable.name + " has been renamed: use the variable of --" + option->info.alias_of);
+            continue;
+        }
         values_[name] = option->kind == Kind::kList ? split(variable.value) : Parts{variable.value};
         origins_[name] = " (from " + variable.name + ")";
     }

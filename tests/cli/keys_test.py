@@ -70,10 +70,10 @@ class Import(KeysTest):
     def test_imports_keys_settings_and_history(self):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()
         history = self.history(self.keys)
-        output = self.import_(cluster, "--history", history, "--dry-run")
+        output = self.import_(cluster, "--slashing-protection-file", history, "--dry-run")
         self.assertIn("2 keys from Nimbus, 1 with its own settings; 1 more is disabled and skipped", output)
         self.assertFalse(os.path.exists(self.ours))
-        self.assertIn("Imported 2 new keys into", self.import_(cluster, "--history", history))
+        self.assertIn("Imported 2 new keys into", self.import_(cluster, "--slashing-protection-file", history))
         cluster.declare_complete().protection("export", self.path("out.json"))
         with open(self.path("out.json"), encoding="utf-8") as file:
             self.assertEqual(marks_of(file.read()), {key: (10, 20, 30) for key in self.keys})
@@ -82,27 +82,27 @@ class Import(KeysTest):
         self.assertEqual([key.get("fee_recipient") for key in listed["keys"] if key["pubkey"] == self.keys[0]], [FEE_RECIPIENT])
         for name in os.listdir(self.ours):
             self.assertEqual(os.stat(os.path.join(self.ours, name)).st_mode & 0o777, 0o600)
-        again = json.loads(self.import_(cluster, "--history", history, "--json"))
+        again = json.loads(self.import_(cluster, "--slashing-protection-file", history, "--json"))
         self.assertEqual((again["added"], again["known"], again["complete"]), (0, 2, True))
 
     def test_no_key_is_imported_without_its_history(self):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()
         self.assertIn("nimbus_beacon_node slashingdb export FILE", self.import_(cluster, code=2))
-        output = self.import_(cluster, "--history", self.history(self.keys[:1]), code=2)
+        output = self.import_(cluster, "--slashing-protection-file", self.history(self.keys[:1]), code=2)
         self.assertIn(f"has no records for 1 of these keys, including {self.keys[1]}; export it again", output)
-        self.assertIn("--allow-future", self.import_(cluster, "--history", self.history(self.keys, target=1021220), code=2))
+        self.assertIn("--allow-future", self.import_(cluster, "--slashing-protection-file", self.history(self.keys, target=1021220), code=2))
         cluster.stop("p1")
-        self.assertIn("no keys were imported", self.import_(cluster, "--history", self.history(self.keys), code=1))
+        self.assertIn("no keys were imported", self.import_(cluster, "--slashing-protection-file", self.history(self.keys), code=1))
         self.assertFalse(os.path.exists(self.ours))
 
     def test_new_validators_are_enrolled_if_the_cluster_refuses_unknown_ones(self):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False, more=["--unknown-validators", "refuse"]).start().wait_voting()
-        self.assertIn("2 newly enrolled", self.import_(cluster, "--history", "none"))
+        self.assertIn("2 newly enrolled", self.import_(cluster, "--slashing-protection-file", "none"))
 
     def test_a_wrong_password_is_reported_and_nothing_changes(self):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False)
         self.write(("secrets", self.keys[1]), '"quoted"')
-        output = self.import_(cluster, "--history", "none", code=1)
+        output = self.import_(cluster, "--slashing-protection-file", "none", code=1)
         self.assertIn("quotes count as part of the password", output)
         self.assertNotIn("quoted", output)
         self.assertFalse(os.path.exists(self.ours))
@@ -112,14 +112,14 @@ class Import(KeysTest):
         """A new keystore at the top of the folder would cause those in its subfolders to be ignored."""
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False)
         self.ours, self.folder = self.folder, self.path("made")
-        self.assertIn("cannot add keys to", self.import_(cluster, "--history", "none", "--dry-run", code=2))
+        self.assertIn("cannot add keys to", self.import_(cluster, "--slashing-protection-file", "none", "--dry-run", code=2))
 
     def test_refused_while_holdfast_uses_the_source_folder(self):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False)
         folder = os.open(self.folder, os.O_RDONLY)
         self.addCleanup(os.close, folder)
         fcntl.flock(folder, fcntl.LOCK_SH)
-        self.assertIn("stop it first", self.import_(cluster, "--history", "none", "--dry-run", code=1))
+        self.assertIn("stop it first", self.import_(cluster, "--slashing-protection-file", "none", "--dry-run", code=1))
 
     def test_unreadable_deposit_data_is_reported(self) -> None:
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()
@@ -197,7 +197,7 @@ class Delete(KeysTest):
 
     def test_a_deleted_key_is_moved_with_its_history_and_halted(self):
         cluster = Cluster(self.run_, members=4, quorum=3, tls=False).start().wait_voting()
-        self.import_(cluster, "--history", self.history(self.keys))
+        self.import_(cluster, "--slashing-protection-file", self.history(self.keys))
         cluster.declare_complete()
         output = self.delete(cluster, self.keys[0])
         self.assertIn("Start it no earlier than epoch 22.", output)
@@ -221,7 +221,7 @@ class Delete(KeysTest):
     def test_lift_warns_about_shares_only_for_keys_outside_the_key_folder(self):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()
         self.ours = os.path.join(os.path.dirname(cluster.file("admin")), "keystores")
-        self.import_(cluster, "--history", "none")
+        self.import_(cluster, "--slashing-protection-file", "none")
         output = cluster.protection("lift", self.keys[0], code=None)  # includes standard error
         self.assertIn("no longer halted", output)
         self.assertNotIn("distributed stop", output)
@@ -229,7 +229,7 @@ class Delete(KeysTest):
 
     def test_without_a_quorum_nothing_moves(self):
         cluster = Cluster(self.run_, members=4, quorum=3, tls=False).start().wait_voting()
-        self.import_(cluster, "--history", "none")
+        self.import_(cluster, "--slashing-protection-file", "none")
         self.take_down(cluster, "p1", "p2")
         self.assertIn("no keys were moved", self.delete(cluster, self.keys[0], code=1))
         self.assertEqual(self.listed(self.ours), sorted(self.keys[:2]))
@@ -237,7 +237,7 @@ class Delete(KeysTest):
 
     def test_refused_while_an_instance_uses_the_folder(self):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()
-        self.import_(cluster, "--history", "none")
+        self.import_(cluster, "--slashing-protection-file", "none")
         folder = os.open(self.ours, os.O_RDONLY)
         self.addCleanup(os.close, folder)
         fcntl.flock(folder, fcntl.LOCK_SH)

@@ -96,10 +96,10 @@ class ReplacingTest(RunTest):
         new = self.create("new", "--split", self.path("whole"), "--old-lock", os.path.join(self.old[0], "cluster-lock.json"))
         for node in (0, 1):
             self.assertIn("destroy the old shares", self.stop(cluster, node))
-        for node, flag in enumerate(("--assume-honest", "--nobody-lies")):
-            self.distributed(cluster, "take", new[node], self.receipt(0), self.receipt(1), flag)
-        for node, flag in ((2, "--no-receipts"), (3, "--no-letters")):
-            self.distributed(cluster, "take", new[node], flag, "--yes")
+        for node in (0, 1):
+            self.distributed(cluster, "take", new[node], self.receipt(0), self.receipt(1), "--assume-honest")
+        for node in (2, 3):
+            self.distributed(cluster, "take", new[node], "--no-receipts", "--yes")
         bounded = self.exported(cluster)
         exported = self.exported(cluster.declare_complete())
         for node in range(4):

@@ -83,7 +83,7 @@ class SingleMachine(WithoutFinality):
         self.primary.kill()
         source = shutil.copytree(self.keystores, self.run_.path("returning"))
         folders = ("--from", source, "--to", self.run_.path("imported"))
-        output = self.holdfast("keys", "import", *folders, "--history", "none", "--cluster", self.cluster.file)
+        output = self.holdfast("keys", "import", *folders, "--slashing-protection-file", "none", "--cluster", self.cluster.file)
         self.primary.start()
         self.assertEqual(self.attested(4), set())
         self.assertIn("will be locked out", output)

@@ -34,11 +34,11 @@ class ClientsTest(AllDutiesTest):
         port = free_port()
         self.api = f"http://127.0.0.1:{port}"
         self.primary = Primary(self.run_, [self.chain.nodes[0]], None, protectors("node0"),
-                              ["--cluster-node", node[0], "--clients-listen", f"127.0.0.1:{port}"], instance="node0")
+                              ["--dv-node-dir", node[0], "--clients-listen", f"127.0.0.1:{port}"], instance="node0")
         signer = Signer(self.run_, "signer", os.path.join(node[2], "validator_keys"), protectors("signer", "shared").file, "--fork-versions",
                         fork_versions(self.chain)).start()
         where = {1: [], 2: ["--remote-signer", signer.url]}  # location of the shares; the default is the node's folder
-        self.others = [Primary(self.run_, [self.chain.nodes[number]], None, protectors(f"node{number}"), ["--cluster-node", node[number], *args],
+        self.others = [Primary(self.run_, [self.chain.nodes[number]], None, protectors(f"node{number}"), ["--dv-node-dir", node[number], *args],
                               instance=f"node{number}") for number, args in where.items()]
         self.primary.process.wait_line("Serving the validator API at")
         self.client = Primary(self.run_, [f"http://127.0.0.1:{port}"], os.path.join(node[0], "validator_keys"), protectors("client"),

@@ -41,7 +41,7 @@ class ForgottenHistoryTest(RigTest):
 
     def test_a_node_does_not_start_without_history(self):
         node = os.path.join(self.shares, "node0")
-        self.assert_needs_history("node", node, self.chain.nodes, None, ["--cluster-node", node])
+        self.assert_needs_history("node", node, self.chain.nodes, None, ["--dv-node-dir", node])
 
     def start_with_outdated_import(self):
         node = os.path.join(self.shares, "node0")
@@ -54,7 +54,7 @@ class ForgottenHistoryTest(RigTest):
         with open(self.run_.path("old.json"), "w", encoding="utf-8") as file:
             json.dump({"metadata": metadata, "data": data}, file)
         self.protection("import", self.run_.path("old.json"))
-        return Primary(self.run_, self.chain.nodes, None, self.cluster, ["--cluster-node", node])
+        return Primary(self.run_, self.chain.nodes, None, self.cluster, ["--dv-node-dir", node])
 
     def test_an_outdated_import_is_accepted_if_the_validators_were_idle(self):
         self.start_with_outdated_import().process.wait_line("initialized: 16 keys", TIMEOUT)

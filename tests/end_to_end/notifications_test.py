@@ -86,7 +86,7 @@ class Reporting(RigTest):
 
         def options(name):
             return [*NO_DETECTION, "--notify", ",".join([self.receiver.url + "/a-secret-path", *self.services.urls()]), "--data-dir",
-                    self.make_directory(name + "-data"), "--history" if name == "primary" else "--earnings-days", "1"]
+                    self.make_directory(name + "-data"), "--earnings-days", "1"]
 
         self.start_pair(primary_options=options("primary"), secondary_options=options("secondary"))
 

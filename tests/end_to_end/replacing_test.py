@@ -67,7 +67,7 @@ class ReplacingTest(RigTest):
     def refused(self, node, folder):
         """Asserts that an instance refuses to start with this folder, and returns its output."""
         instance = Primary(self.run_, [self.chain.nodes[node]], os.path.join(folder, "validator_keys"), self.protectors[node],
-                           ["--cluster-node", folder], instance=f"refused{node}")
+                           ["--dv-node-dir", folder], instance=f"refused{node}")
         self.assertEqual(instance.process.wait(TIMEOUT), 1, instance.process.last_lines())
         return instance.process.printed()
 

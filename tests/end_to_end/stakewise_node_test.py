@@ -45,7 +45,7 @@ class VaultNode(RigTest):
         for name in os.listdir(new):
             shutil.copy(os.path.join(new, name), os.path.join(self.keystores, "new" + os.path.splitext(name)[1]))
         self.folder = os.path.join(deal(self.run_, self.chain, self.keystores, 4), "node2")
-        self.options = ["--cluster-node", self.folder, "--stakewise-relayer", self.relayer.url]
+        self.options = ["--dv-node-dir", self.folder, "--stakewise-relayer", self.relayer.url]
         self.primary = Primary(self.run_, self.chain.nodes, None, self.cluster, self.options)
 
     def test_signs_for_the_vault(self):

@@ -175,7 +175,7 @@ def clients(text):
 
 
 def add_clients(group):
-    group.add_argument("--clients", "--makes", dest="clients", type=clients, metavar="CLIENT,...",
+    group.add_argument("--clients", type=clients, metavar="CLIENT,...",
                        help=f"the beacon nodes to start ({', '.join(CLIENTS)}); the last one "
                        "only observes, and the one before it is killed at the end. Give at least four, "
                        "because an instance with two nodes needs both by default")

@@ -26,7 +26,7 @@ class InstalledPair:
     def install(self, keystores: str, primary_node: str, secondary_node: str) -> None:
         run_program([program("holdfast"), "setup", "pair", "--yes", "--dir", self._run.path("pair"), "--keystores", keystores,
                      *(f"--{name}={host}" for name, host in HOSTS.items()), "--primary-beacon-nodes", primary_node,
-                     "--secondary-beacon-nodes", secondary_node, "--fee-recipient", FEE_RECIPIENT, "--history", "none"], check=True)
+                     "--secondary-beacon-nodes", secondary_node, "--fee-recipient", FEE_RECIPIENT, "--slashing-protection-file", "none"], check=True)
         commands = []
         for name, machine in self.machines.items():
             commands.append(machine.begin(*self._install_words(name)))
@@ -79,7 +79,7 @@ class OtherStake:
     def __init__(self, run: Run, name: str, keys: range, node: str) -> None:
         self._machine, keystores = Machine(run, name), run.path(name + "-keys")
         Chain(run, nodes=1, validators=keys.stop, keystores=keystores, keys=f"{keys.start}:{len(keys)}").process.stop()
-        self._machine.begin("setup", "--yes", "--beacon-nodes", node, "--keystores", keystores, "--history", "none",
+        self._machine.begin("setup", "--yes", "--beacon-nodes", node, "--keystores", keystores, "--slashing-protection-file", "none",
                             "--fee-recipient", FEE_RECIPIENT, *self._machine.ports())
 
     def follow(self, node: str) -> None:

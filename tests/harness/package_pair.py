@@ -44,7 +44,7 @@ class PackagePair:
         self._delta.copy(self._rig.path_of_keys(), VALIDATOR_KEYS)
         self._make("pair", self._delta, " ".join(
             ["holdfast setup pair --yes --dir pair --primary", self._alpha.address, *self._hosts("--secondary"), "--keystores",
-             VALIDATOR_KEYS, "--history none --fee-recipient", FEE_RECIPIENT, *self._node_words()]), {})
+             VALIDATOR_KEYS, "--slashing-protection-file none --fee-recipient", FEE_RECIPIENT, *self._node_words()]), {})
         self._proof.note("from archives", {"seconds": round(time.time() - started, 1)})
         self._check()
 

@@ -78,7 +78,7 @@ def take_pictures(folder: pathlib.Path) -> dict[str, object]:
         keystores = run.path("keystores")
         chain = Chain(run, nodes=3, validators=VALIDATORS, preset="mainnet", slot_ms=SLOT_MS, keystores=keystores, keys=f"0:{OURS}",
                       genesis_delay_ms=12000,
-                      options=["--block-ms", 200, "--makes", "lighthouse,teku,prysm", "--score", f"0:{OURS}", "--proposals-of-ours", 9])
+                      options=["--block-ms", 200, "--clients", "lighthouse,teku,prysm", "--score", f"0:{OURS}", "--proposals-of-ours", 9])
         cluster = Cluster(run, 4, 3, chain.time, chain.info["genesis_validators_root"]).start()
         options = [*NO_DETECTION, "--fee-recipient", FEE_RECIPIENT, "--external-monitoring"]
         link = Link()
@@ -185,4 +185,4 @@ def _start_earner(run: Run) -> tuple[Primary, Chain]:
     cluster = Cluster(run, 1, 1, chain.time, chain.info["genesis_validators_root"], name="alone").start()
     data = run.path("earner")
     os.mkdir(data)
-    return Primary(run, chain.nodes, keystores, cluster, [*NO_DETECTION, "--data-dir", data, "--history", "1"], instance="alone"), chain
+    return Primary(run, chain.nodes, keystores, cluster, [*NO_DETECTION, "--data-dir", data, "--earnings-days", "1"], instance="alone"), chain

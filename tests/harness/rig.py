@@ -66,7 +66,7 @@ class Rig:
         self.keystores = run.path("keystores")
         options = ["--proposals-of-ours", self.proposals_of_ours, *self.sim_options]
         options += ["--block-ms", self.block_ms] if self.block_at is not None else []
-        options += ["--makes", ",".join(self.makes)] if self.makes else []
+        options += ["--clients", ",".join(self.makes)] if self.makes else []
         mainnet = self.mainnet_slot is not None
         options += ["--profile", "mainnet", "--start-slot", self.mainnet_slot, "--json"] if mainnet else []
         self.chain = Chain(run, nodes=self.nodes, validators=self.validators, slot_ms=self.slot_ms,

@@ -18,7 +18,7 @@ class ShareNode:
     def __init__(self, run, number, beacon_nodes, folder, protectors, options, name="node"):
         self._run = run
         self._beacon_nodes = beacon_nodes
-        self._options = ["--cluster-node", folder, *options]
+        self._options = ["--dv-node-dir", folder, *options]
         self.number = number
         self.folder = folder
         self.protectors = protectors

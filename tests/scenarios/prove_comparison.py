@@ -88,7 +88,7 @@ class Comparison(Proof):
         primary.copy(devnet.keystores, HOME + "/validator_keys")
         primary.must("chown", "-R", USER + ":", HOME)
         self._make_pair(f"holdfast setup pair --primary {primary.address} --secondary {self._secondary.address} --witness "
-                        f"{self._witness.address} --yes --keystores validator_keys --history none --fee-recipient {FEE_RECIPIENT} {self._nodes}")
+                        f"{self._witness.address} --yes --keystores validator_keys --slashing-protection-file none --fee-recipient {FEE_RECIPIENT} {self._nodes}")
         self._time.wait_slot(self._time.first_slot(2))  # Holdfast has no bounds or waits before that
         if not self._pair.within(RECOVERY_SECONDS, lambda: set(HOLDFAST_KEYS) <= self._attesters(0)):
             raise ProcessError("the pair does not attest with all keys:\n" + primary.call("holdfast", "status")[1])

@@ -57,7 +57,7 @@ class Node:
         self.url = f"http://127.0.0.1:{free_port()}"
         protectors = Cluster(run, 1, 1, chain.time, chain.info["genesis_validators_root"], name=f"node{number}", prefix=f"protector{number}-")
         listen = ["--clients-listen", self.url.removeprefix("http://")] if has_client else []
-        self.instance = Primary(run, [chain.nodes[number]], None, protectors.start(), ["--cluster-node", folder, *listen], instance=f"node{number}")
+        self.instance = Primary(run, [chain.nodes[number]], None, protectors.start(), ["--dv-node-dir", folder, *listen], instance=f"node{number}")
 
 
 class Scenario:

@@ -33,7 +33,7 @@ class Outages(Proof):
     def go(self) -> dict[str, Any]:
         self._counted: dict[str, range] = {}
         self._install("--proposals-of-ours", "2", "--others", "256")
-        self._set_up("--keystores=~/validator_keys --history none")
+        self._set_up("--keystores=~/validator_keys --slashing-protection-file none")
         for one, other in itertools.combinations(self._machines, 2):
             self._break_link(f"no link between {one} and {other}", [(one, other), (other, one)])
         for one, other in itertools.permutations(self._machines, 2):

@@ -134,7 +134,7 @@ class Proof:
         rig.start_chain(self._options.slot_ms, self._options.validators)
         started = time.time()
         said = rig.alpha.must("holdfast", "setup", "--yes", "--beacon-nodes", ",".join(rig.chain.nodes), "--keystores",
-                              VALIDATOR_KEYS, "--fee-recipient", FEE_RECIPIENT, "--history", "none", timeout=SETUP_LIMIT)
+                              VALIDATOR_KEYS, "--fee-recipient", FEE_RECIPIENT, "--slashing-protection-file", "none", timeout=SETUP_LIMIT)
         self.expect("the first attestation is in the chain" in said, "the setup does not show the first attestation")
         self.note("setup", {"seconds": round(time.time() - started, 1)})
         code, said = rig.alpha.call("holdfast", "check")

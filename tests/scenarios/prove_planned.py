@@ -107,7 +107,7 @@ class Reboots(Routine):
     def go(self) -> dict[str, Any]:
         self._slots = {}
         self._install("--proposals-of-ours", "6", others=3 * self._options.validators)
-        self._set_up("--keystores=~/validator_keys --history none")
+        self._set_up("--keystores=~/validator_keys --slashing-protection-file none")
         nodes = {"secondary": 1, "primary": 0}
         with Receiver(OUTSIDE) as receiver:
             for name, node in nodes.items():

@@ -168,7 +168,7 @@ class Proof:
             machine.must("/srv/holdfast/install.sh")
             chain = self._start_chain(pathlib.Path(machine.path("/srv/keys")), OUTSIDE)
             machine.must("/usr/local/bin/holdfast", "setup", "--yes", "--beacon-nodes", chain.nodes[0], "--keystores", "/srv/keys",
-                         "--fee-recipient", FEE_RECIPIENT, "--history", "none", timeout=TIMEOUT)
+                         "--fee-recipient", FEE_RECIPIENT, "--slashing-protection-file", "none", timeout=TIMEOUT)
             included = self._wait_for_attestations(chain, chain.process)
             self._check_packages_refused(machine, architecture)
             old = {unit: machine.show(unit)["MainPID"] for unit in (PRIMARY, PROTECTOR)}

@@ -30,7 +30,7 @@ class Rollback(Routine):
     def go(self) -> dict[str, Any]:
         self._slots = {}
         self._install(others=3 * self._options.validators)  # they justify the chain while ours do not sign
-        self._run(self._primary, f"setup --yes --keystores=~/validator_keys --history none --fee-recipient {FEE_RECIPIENT} {self._nodes}")
+        self._run(self._primary, f"setup --yes --keystores=~/validator_keys --slashing-protection-file none --fee-recipient {FEE_RECIPIENT} {self._nodes}")
         self._rig.begin_book()
         with self._step("lose the secondary and return to one machine"):
             witness_install = self._lose_secondary_in_step_two()

@@ -114,7 +114,7 @@ class Proof:
 
     def go(self) -> dict[str, Any]:
         self._install()
-        self._set_up("--keystores=~/validator_keys --history none")
+        self._set_up("--keystores=~/validator_keys --slashing-protection-file none")
         self._expect(not os.path.exists(self._witness.path("/usr/bin/holdfast-primary")), "the witness has a validator client")
         self._expect(not os.listdir(self._witness.path("/etc/holdfast/keystores")), "the witness has validator keys")
         for name in self._machines:

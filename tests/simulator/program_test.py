@@ -29,7 +29,7 @@ class Program(RunTest):
 
     def test_usage_errors_and_help(self):
         for arguments in ("--nodes 0", "--preset holesky", "--not-upgraded 2:2", "--blob-schedule 3", "--attest-rest 60:10", "--keys x",
-                          "--slot-ms 200 --block-ms 300", "--nonsense", "--profile mainnet --fork electra", "--clients teku --makes prysm",
+                          "--slot-ms 200 --block-ms 300", "--nonsense", "--profile mainnet --fork electra", "--makes prysm",
                           "--fork gloas --gloas-epoch 2", "--fork electra --gloas-epoch 2"):
             self.assertTrue(self.sim(arguments, 2), arguments)
         self.assertEqual(self.sim("-h"), self.sim("--help"))

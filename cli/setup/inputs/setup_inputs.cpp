@@ -118,7 +118,7 @@ void SetupFlags::declare(OptionSet& set) {
               .value = "FILE",
               .help = "slashing-protection file (EIP-3076) of your previous client; `none` if the keys have never signed"},
              history);
-    set.alias("history", "slashing-protection-file");
+    set.former_name("history", "slashing-protection-file");
     set.toggle({.name = "new-validators",
                 .help = "confirm that keys missing from the slashing-protection file have never signed",
                 .in_file = false},

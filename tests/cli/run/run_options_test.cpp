@@ -70,7 +70,8 @@ TEST(RunOptions, VariablesOfKubernetesServices_AreIgnored) {
 }
 
 TEST(RunOptions, SlashingProtectionOptions_StayOutOfThePrimarysFile) {
-    const RunOptions options = valid_options(with_required({"--history", "none", "--last-signed-epoch", "12"}));
+    const RunOptions options =
+        valid_options(with_required({"--slashing-protection-file", "none", "--last-signed-epoch", "12"}));
     EXPECT_TRUE(options.new_validators);
     EXPECT_EQ(options.history, "");
     EXPECT_EQ(options.last_signed_epoch, "12");
@@ -124,18 +125,17 @@ TEST(RunOptions, Help_DoesNotMentionRequireHistory) {
                 testing::AllOf(HasSubstr("--new-validators"), testing::Not(HasSubstr("require-history"))));
 }
 
-TEST(RunOptions, SlashingProtectionFile_HasBothNames) {
-    for (const RunOptions& options : {valid_options(with_required({"--slashing-protection-file", "old.json"})),
-                                      valid_options(with_required({"--history", "old.json"})),
-                                      valid_options(with_required({}), {"HOLDFAST_HISTORY=old.json"})}) {
-        EXPECT_EQ(options.history, "old.json");
-        EXPECT_FALSE(options.primary.contains("history") || options.primary.contains("slashing-protection-file"));
-    }
+TEST(RunOptions, SlashingProtectionFile_IsNotPassedOn_AndItsFormerNameIsRefused) {
+    const RunOptions options = valid_options(with_required({"--slashing-protection-file", "old.json"}));
+    EXPECT_EQ(options.history, "old.json");
+    EXPECT_FALSE(options.primary.contains("history") || options.primary.contains("slashing-protection-file"));
+    EXPECT_THAT(usage_error(with_required({"--history", "old.json"})), HasSubstr("use --slashing-protection-file"));
+    EXPECT_THAT(usage_error(with_required({}), {"HOLDFAST_HISTORY=old.json"}), HasSubstr("HOLDFAST_HISTORY has been renamed"));
 }
 
 TEST(RunOptions, InvalidOptions_AreReported) {
     EXPECT_THAT(usage_error(with_required({}), {"HOLDFAST_BUILDER=yes"}), HasSubstr("(from HOLDFAST_BUILDER)"));
-    EXPECT_THAT(usage_error(with_required({"--history", "400"})), HasSubstr("--earnings-days"));
+    EXPECT_THAT(usage_error(with_required({"--slashing-protection-file", "400"})), HasSubstr("--earnings-days"));
     EXPECT_THAT(usage_error(with_required({"--cluster", "cluster.toml"})), HasSubstr("--cluster"));
     EXPECT_THAT(usage_error({}), testing::AllOf(HasSubstr("beacon-nodes: is required"), HasSubstr("keystores: is required")));
 }

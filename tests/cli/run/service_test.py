@@ -113,7 +113,7 @@ class Service(ServiceTest):
 
         self.assertEqual(service.stop(LONG), 0)
 
-        args += ["--history", old]
+        args += ["--slashing-protection-file", old]
         service = self.start(*args)
         service.wait_line("Imported the slashing-protection data", LONG)
         self.wait_for_attestation(service)

@@ -16,7 +16,7 @@ class GrownPair(SetupTest):
     def grow(self) -> None:
         first, second, witness = (self.make_machine(name) for name in ("first", "secondary", "witness"))
         self.instances = first, second
-        first.holdfast("setup", "--yes", "--beacon-nodes", self.chain.nodes[0], "--keystores", self.keystores, "--history", "none",
+        first.holdfast("setup", "--yes", "--beacon-nodes", self.chain.nodes[0], "--keystores", self.keystores, "--slashing-protection-file", "none",
                        "--fee-recipient", FEE_RECIPIENT, *first.ports())
         protector, control = free_ports(2)
         growing = first.begin("setup", "grow", "--address", "127.0.0.2", "--secondary", "127.0.0.3", "--witness", "127.0.0.4",

@@ -42,7 +42,7 @@ class Site:
                 shutil.copy(stem.with_suffix(suffix), self.folder / name)
         self.write_followed_file(FEE_RECIPIENT)
         self.first.holdfast("setup", "--yes", "--beacon-nodes", test.chain.nodes[0], "--keystores", self.folder / "keys", "--fee-recipient",
-                            FEE_RECIPIENT, "--history", "none", *self.first.ports(), start="print")
+                            FEE_RECIPIENT, "--slashing-protection-file", "none", *self.first.ports(), start="print")
         self.first.set_option("primary", "proposer-settings", str(self.folder / "pool.toml"))
         self.first.holdfast("setup", timeout=LIMIT)
         cluster = ["--cluster", self.first.settings("cluster.toml")]

@@ -31,7 +31,7 @@ class LeavingTest(PairTest):
 
     def set_up(self, node: str, keystores: str, code: int = 0) -> str:
         return str(self.machine.holdfast("setup", "--yes", "--beacon-nodes", node, "--keystores", keystores, "--fee-recipient", FEE_RECIPIENT,
-                                         "--history", "none", *self.machine.ports(), code=code))
+                                         "--slashing-protection-file", "none", *self.machine.ports(), code=code))
 
     def on(self, name: str, *words: object, code: int = 0) -> subprocess.CompletedProcess[str]:
         machine = self.machines[name]

@@ -156,7 +156,7 @@ class SetupTest(RigTest):
     def inputs(self):
         """The options for new validators on this chain."""
         return ["--yes", "--beacon-nodes", ",".join(self.chain.nodes), "--keystores", self.keystores, "--fee-recipient", FEE_RECIPIENT,
-                "--history", "none", *(["--attestation-threshold", 2] if len(self.chain.nodes) == 2 else [])]
+                "--slashing-protection-file", "none", *(["--attestation-threshold", 2] if len(self.chain.nodes) == 2 else [])]
 
     def assert_all_included(self, first_epoch):
         """From that epoch to the current one."""

@@ -53,7 +53,7 @@ class OneMachine(OneMachineTest):
         chain = self.chain
         history = history_of(chain, self.keystores, self.run_.path("history.json"))
         args = ["setup", "--yes", "--external-monitoring", "--node-ports", self.node_port(), "--keystores", self.keystores, "--fee-recipient",
-                 FEE_RECIPIENT, "--history", history, *self.machine.ports()]
+                 FEE_RECIPIENT, "--slashing-protection-file", history, *self.machine.ports()]
         output = self.machine.holdfast(*args)
         self.assertIn(f"{VALIDATORS} keys: {VALIDATORS} active on the chain", output)
         self.assertIn(f"The slashing-protection file covers {VALIDATORS} of {VALIDATORS} keys", output)
@@ -171,7 +171,7 @@ class TwoKeys(OneMachineTest):
 
         def setup(*args, keystores=self.keystores, fee_recipient=FEE_RECIPIENT, code=0):
             return self.machine.holdfast("setup", "--yes", "--beacon-nodes", chain.nodes[0], "--keystores", keystores,
-                                         "--fee-recipient", fee_recipient, "--history", history, *self.machine.ports(), *args,
+                                         "--fee-recipient", fee_recipient, "--slashing-protection-file", history, *self.machine.ports(), *args,
                                          code=code, start="print")
 
         self.assertIn("has no records for 1 of these keys", setup(code=2))

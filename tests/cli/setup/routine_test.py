@@ -283,7 +283,7 @@ class OneMachine(SetupTest):
         machine, receiver = self.make_machine(), Receiver()
         self.addCleanup(receiver.close)
         words = ["setup", "--yes", "--beacon-nodes", ",".join(self.chain.nodes), "--keystores", self.keystores, "--fee-recipient", FEE_RECIPIENT,
-                 "--history", "none", *machine.ports()]
+                 "--slashing-protection-file", "none", *machine.ports()]
         self.assertIn("`holdfast check` fails until you choose", machine.holdfast(*words, start="print"))
         with open(machine.settings("primary.toml"), "a", encoding="utf-8") as file:
             file.write(f"notify = ['{receiver.url}']\nvalidator-metrics = true\n")

@@ -29,7 +29,7 @@ class KeySources(SetupTest):
 
     def run_setup(self, *args: object, history: object = "none", code: int = 0) -> str:
         return self.machine.holdfast("setup", "--yes", "--beacon-nodes", self.chain.nodes[0], "--fee-recipient", FEE_RECIPIENT,
-                                     "--history", history, *self.machine.ports(), *args, start="print", code=code)
+                                     "--slashing-protection-file", history, *self.machine.ports(), *args, start="print", code=code)
 
     def start(self, machine: Machine) -> None:
         for part in ("protector", "primary"):
@@ -70,7 +70,7 @@ class KeySources(SetupTest):
         for moved in later:
             shutil.copy(self.keystores / moved.name, moved)
         imported = run_program([program("holdfast"), "keys", "import", "--from", folder, "--to", self.machine.settings("keystores"),
-                                   "--history", "none"], check=True)
+                                   "--slashing-protection-file", "none"], check=True)
         self.assertIn("8 keys follow the instance's fee-recipient-file", imported.stdout)
         shutil.rmtree(folder / "teku")
         self.start(self.machine)
@@ -188,7 +188,7 @@ class KeySources(SetupTest):
         made = run_program(
             [program("holdfast"), "setup", "pair", "--yes", "--dir", self.run_.path("pair"), "--primary", "127.0.0.2", "--secondary",
              "127.0.0.3", "--protector", "127.0.0.4", "--protector", "127.0.0.5", "--protector-port", str(self.machine.protector_port),
-             "--beacon-nodes", self.chain.nodes[0], "--fee-recipient", FEE_RECIPIENT, "--history", "none", "--remote-signer", signer.url,
+             "--beacon-nodes", self.chain.nodes[0], "--fee-recipient", FEE_RECIPIENT, "--slashing-protection-file", "none", "--remote-signer", signer.url,
              "--remote-signer-keys", ",".join(signer.listed()), "--keystores", self.lighthouse_folder(own, disabled)], check=True)
         self.machine.holdfast("setup", "install", re.findall(r"\S+/secondary\.tar\.gz", made.stdout)[0], start="print")
         self.assertIn(signer.url, self.machine.read("secondary.toml"))

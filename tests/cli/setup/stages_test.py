@@ -180,7 +180,7 @@ class AtATerminal(SetupTest):
     def test_setup_asks_about_deposit_data_of_another_network(self) -> None:
         machine = self.make_machine()
         words = ["setup", "--beacon-nodes", self.chain.nodes[0], "--keystores", self.keystores, "--fee-recipient", FEE_RECIPIENT,
-                 "--history", "none", "--builder", *machine.ports()]
+                 "--slashing-protection-file", "none", "--builder", *machine.ports()]
         write_deposit_data(self.keystores, "00000000")
         pathlib.Path(self.keystores, "deposit_data-odd.json").write_text('[1, {"pubkey": []}]')
         typist = Typist(machine.argv(*words, start="print"))

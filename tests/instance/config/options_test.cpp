@@ -465,11 +465,11 @@ TEST_F(SecondaryOptionsTest, APrimaryOverPlainHttpIsARisk) {
     }
 }
 
-TEST_F(OptionsTest, DvNodeDir_HasBothNames_AsFlagAndKey) {
+TEST_F(OptionsTest, DvNodeDir_KeepsItsFormerNameInFiles) {
     for (const std::string name : {"dv-node-dir", "cluster-node"}) {
         Settings from_flag{Part::kPrimary};
         static_cast<void>(parse({"--" + name, "/node1"}, from_flag));
-        EXPECT_EQ(from_flag.cluster_node, "/node1") << name;
+        EXPECT_EQ(from_flag.cluster_node, name == "dv-node-dir" ? "/node1" : "") << name;
         Settings from_file{Part::kPrimary};
         static_cast<void>(parse({"--config", write("alias.toml", name + " = '/node2'\n")}, from_file));
         EXPECT_EQ(from_file.cluster_node, "/node2") << name;

@@ -86,15 +86,12 @@ TEST_F(Config, Alias_RanksLikeItsOption) {
     EXPECT_THAT(parse({"--nodes", "a", "--majority", "10"}), ElementsAre(HasSubstr("(from majority)")));
 }
 
-TEST_F(Config, Alias_WorksAsFlagAndKey) {
-    options_.alias("servers", "nodes");
-    options_.alias("majority", "quorum");
-    EXPECT_THAT(options_.help(), HasSubstr("alias of --nodes\n"));
-    EXPECT_THAT(parse({"--servers", "a,b", "--majority", "4", "--quorum", "4"}), IsEmpty());
-    EXPECT_THAT(nodes_, ElementsAre("a", "b"));
+TEST_F(Config, FormerName_WorksOnlyInFiles) {
+    options_.former_name("servers", "nodes");
+    EXPECT_THAT(options_.help({}, true), testing::Not(HasSubstr("servers")));
     EXPECT_THAT(parse_document("servers = 'c'"), IsEmpty());
     EXPECT_THAT(nodes_, ElementsAre("c"));
-    EXPECT_THAT(parse({"--nodes", "a", "--servers", "b"}), ElementsAre(HasSubstr("--servers")));
+    EXPECT_THAT(parse({"--servers", "a,b"}), ElementsAre("--servers has been renamed: use --nodes"));
 }
 
 TEST_F(Config, Flags_FillEveryKind) {
