@@ -597,12 +597,12 @@ paths:
             enum: ['true']
         - name: kinds
           in: query
-          description: With all records. If `true`, loss and restart bounds are sent separately.
+          description: With all records. Ignored; protectors send `true`, which 0.5.0 needs to send loss and restart bounds separately.
           schema:
             type: string
         - name: bounds
           in: query
-          description: With all records. If `true`, bounds are sent as such; otherwise they are merged into the records.
+          description: With all records. Ignored; protectors send `true` together with `kinds`.
           schema:
             type: string
         - name: records

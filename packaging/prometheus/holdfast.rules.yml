@@ -172,7 +172,7 @@ groups:
       # Number of secondaries on duty.
       - record: holdfast:relieved
         expr: sum by (pair) (ha_state{state=~"on_duty|yielding"} * on (pair, instance) group_left () (ha_role{role="secondary"} == 1))
-      # The instances that export holdfast_problem, which 0.4.0 and earlier releases do not.
+      # The instances that export holdfast_problem.
       - record: holdfast:reports_problems
         expr: max by (pair, instance) (holdfast_problems)
       # Number of a signer's protectors that are available, while a signer has a quorum.
@@ -254,38 +254,6 @@ groups:
           summary: "The StakeWise relayer {{ $labels.instance }} is not ready."
           description: "Run `holdfast stakewise status`. Validators cannot be registered, or do not pay their vault's MEV escrow."
           runbook: "operate/alerts.md#holdfastrelayernotready"
-
-      # While only instances of 0.4.0 or earlier respond, these three report a dead machine, a stop, and that nothing else is seen.
-      - alert: HoldfastNoRelief
-        expr: |
-          (sum by (pair) (ha_ready) == 1 and on (pair) count by (pair) (up{job="holdfast"}) > 1
-           or min by (pair) (holdfast_check_good{check="standby"}) == 0)
-          unless on (pair) (holdfast:reports_problems or holdfast_maintenance == 1 or holdfast_rebooting{part="instance"} == 1)
-        for: 3m
-        labels: {severity: warning, code: older_release}
-        annotations:
-          summary: "One instance of the pair is down or not ready, so there is no failover."
-          description: "Run `holdfast status` on both machines."
-          runbook: "operate/alerts.md#holdfastnorelief"
-      - alert: HoldfastSigningStopped
-        expr: |
-          (max by (pair) (holdfast_able) == 0
-           or min by (pair) (holdfast_check_good{check=~"chain_split|checkpoints|halts|slashing"}) == 0)
-          unless on (pair) holdfast:reports_problems
-        for: 2m
-        labels: {severity: critical, code: older_release}
-        annotations:
-          summary: "Signing has stopped."
-          description: "Run `holdfast status`. It shows the reason and how to end the stop."
-          runbook: "operate/alerts.md#holdfastsigningstopped"
-      - alert: HoldfastRulesTooNew
-        expr: min by (pair) (up{job="holdfast"}) == 1 unless on (pair) holdfast:reports_problems
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "Every instance runs Holdfast 0.4.0 or earlier, so most of these alerts cannot fire."
-          description: "Upgrade Holdfast, or load the rules of the release that you run."
-          runbook: "operate/alerts.md#holdfastrulestoonew"
 
   # Rates and counts over time.
   - name: holdfast-statistics

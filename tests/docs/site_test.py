@@ -12,8 +12,7 @@ from manual.site import build_site
 class Navigation(unittest.TestCase):
     def test_it_lists_every_page(self):
         listed = re.findall(r"(?m)^ +- (?:.*: )?(\S+\.md)$", (ROOT / "mkdocs.yml").read_text())
-        pages = {page.relative_to(ROOT / "docs").as_posix() for page in (ROOT / "docs").rglob("*.md")
-                 if not page.read_text().startswith("# Moved\n")}
+        pages = {page.relative_to(ROOT / "docs").as_posix() for page in (ROOT / "docs").rglob("*.md")}
         self.assertEqual(sorted(pages), sorted(listed))
 
 

@@ -3,7 +3,6 @@ import contextlib
 import dataclasses
 import os
 import pathlib
-import re
 import statistics
 import subprocess
 import sys
@@ -70,11 +69,6 @@ def baseline_version() -> str:
             with contextlib.suppress(OSError, subprocess.CalledProcessError, IndexError):
                 return subprocess.check_output([os.path.join(folder, name), "--version"], text=True).split()[-1]
     return "unknown"
-
-
-def fork_of_older_release() -> str:
-    """The newest fork that the programs in HOLDFAST_OLDER_BIN are known to support in its final form."""
-    return "fulu" if re.match(r"0\.[0-4]\.", baseline_version()) else "gloas"
 
 
 def compare(*steps: Callable[[Samples], None], limits: Mapping[str, float | None] | None = None) -> dict[str, Any]:

@@ -122,8 +122,7 @@ class ClusterLife:
     def __init__(self, run: Run, slot_ms: int, scheme: str, older_bin: str | None = None, say: Callable[[str], None] = lambda _: None) -> None:
         self.run, self._scheme, self._older_bin, self._say = run, scheme, older_bin, say
         self.current_bin = os.path.dirname(program("holdfast")) if older_bin else None
-        # The older release predates the final form of Gloas.
-        self.chain = Chain(run, nodes=NODES, validators=64, slot_ms=slot_ms, fork="fulu" if older_bin else None, options=[
+        self.chain = Chain(run, nodes=NODES, validators=64, slot_ms=slot_ms, options=[
             "--attest-rest", f"{ALL_KEYS}:{64 - ALL_KEYS}", "--block-ms", slot_ms // 10, "--proposals-of-ours", 2, "--builder-every", 8,
             "--genesis-fork-version", "0x10000910"])
         self.timeout = 40 * slot_ms / 1000
@@ -245,7 +244,7 @@ class ClusterLife:
             following = self.nodes[(node.number + 1) % NODES]
             restart(following, self._older_bin if following.number > node.number else None)
             self._step(f"upgraded {node.name}")
-        # A protector is never rolled back: the older one refuses the upgraded database.
+        # The manual rolls back only the instance.
         restart(self.nodes[3], self._older_bin)
         restart(self.nodes[3], None)
         self._step("rolled one instance back, and forward again")

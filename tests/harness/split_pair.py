@@ -29,7 +29,7 @@ def hold_of(instance: Instance) -> str:
 
 
 class SplitPair:
-    """For comparisons with release 0.4.0, and therefore on Fulu."""
+    """For the holds that 0.4.0 stored, and therefore on Fulu."""
 
     def __init__(self, run: Run, slot_ms: int = 12000, validators: int = 32) -> None:
         rig = start_rig(run, fork="fulu", preset="mainnet", slot_ms=slot_ms, nodes=2, validators=validators, members=3, quorum=2,

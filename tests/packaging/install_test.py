@@ -80,8 +80,6 @@ class Install(unittest.TestCase):
             self.assertTrue((manual / page).is_file(), f"{unit.name}: {page}")
         runbooks = set(re.findall(r'runbook: "([^#"]+)', (manual / "examples/prometheus/holdfast.rules.yml").read_text()))
         self.assertEqual({"operate/alerts.md"}, runbooks)
-        # Rules that were copied from an earlier version refer to this page.
-        self.assertIn("](operate/alerts.md)", (manual / "alerts.md").read_text())
 
 
 class Examples(unittest.TestCase):

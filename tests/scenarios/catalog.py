@@ -53,13 +53,6 @@ def medians(figures: Figures) -> str:
                   for row in figures["medians"]])
 
 
-def split_guard(figures: Figures) -> str:
-    rows = [(validators, ms(*values[:2]), ms(*values[2:])) for validators, *values in figures["latency_ms"]]
-    return table("Validators | First attestation of an epoch: p50 / max, ms | Baseline: 0.4.0", rows) + (
-        f"\n\nMixed pairs that held in a split, and after the upgrade: {figures['splits']}. "
-        f"Pairs of 0.4.0 that kept a hold through their upgrade: {figures['upgraded_pairs']}.")
-
-
 SLASHABLE = "Slashable attestations and blocks: {slashable} of {messages_checked}."
 
 
@@ -290,11 +283,7 @@ PROOFS = [
                                   "attestations were checked."), "--kills 60"),
     Proof("fuzz", fuzz, "--minutes 0.5", own_build="a sanitizer build"),
     Proof("upgrade", UPGRADE, older_release=True),
-    Proof("upgrade-2644558", UPGRADE, command="upgrade --from 2644558", older_release=True),
-    Proof("upgrade-5114cf6", UPGRADE, command="upgrade --from 5114cf6", older_release=True),
-    Proof("split-guard", split_guard, older_release=True),
     Proof("mixed-pair", MIXED_PAIR, older_release=True),
-    Proof("mixed-pair-2644558", MIXED_PAIR, command="mixed-pair --from 2644558", older_release=True),
     Proof("idle-traffic", medians, older_release=True),
     Proof("distributed-life", sentence("{slots} slots had {done[attestation]} attestations and {done[proposal]} blocks. The handover took "
                                        "{handover_slots} slots and cost {lost_in_handover} duties of all kinds."), namespaces=True, older_release=True),

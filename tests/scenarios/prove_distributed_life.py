@@ -1,6 +1,6 @@
 """The whole life of a distributed validator cluster, with real processes and TLS on the simulated chain.
 
-Release 5114cf6 generates the keys of four nodes. One is a pair, and one has a remote signer. They are upgraded one at a time, and one
+Release 0.5.0 generates the keys of four nodes. One is a pair, and one has a remote signer. They are upgraded one at a time, and one
 instance is rolled back. The cluster then loses a disk, adds validators, changes the fee recipient, replaces an operator and exits a validator.
 A mock vault registers validators before and after the resharing.
 

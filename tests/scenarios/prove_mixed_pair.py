@@ -3,7 +3,7 @@
 Three pairs go through the same faults and commands: one of the earlier release alone, one with this version as its primary, and one
 with this version as its secondary. Each instance has its own beacon node. After each step, the expected instance must be on duty
 and attest. A mixed pair may take at most two slots longer than the earlier release alone, and nothing may be slashable.
-Either instance must notify the death of the other, and its return. Only a secondary of 0.2.0 has no all-clear for its takeover.
+Either instance must notify the death of the other, and its return.
 """
 import argparse
 import concurrent.futures
@@ -15,7 +15,6 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from harness.baseline import fork_of_older_release
 from harness.cluster import Instance, primary_argv
 from harness.pair import Secondary
 from harness.processes import ProcessError, Run, program, run_program, wait_until
@@ -44,7 +43,7 @@ class MixedPair:
         self.name = name
         self.seconds: dict[str, float] = {}  # by step
         rig = start_rig(run, validators=16, slot_ms=SLOT_S * 1000, nodes=2, members=3, quorum=2,
-                        fork=fork_of_older_release(), sim_options=FINALIZING)
+                        sim_options=FINALIZING)
         self.chain = rig.chain
         self.primary = Instance(run, "primary", lambda *listeners: primary_argv(self.chain.nodes[:1], rig.keystores, rig.cluster.file, *listeners))
         wait = f"{FAILBACK_SLOTS * SLOT_S}s"
@@ -88,8 +87,7 @@ class MixedPair:
             dead.kill()
             self.wait_notified(survivor, "warning", {"check", "takeover"})
             self.start_again(dead)
-            if survivor is self.primary or not version_of(survivor.argv[0]).startswith("0.2."):
-                self.wait_notified(None, "info", {"check"})
+            self.wait_notified(None, "info", {"check"})
         self.primary.wait_for(lambda health: health["on_duty"], TIMEOUT_S, "the failback")
 
     def wait_notified(self, sender: Instance | None, severity: str, events: set[str]) -> None:
@@ -112,9 +110,7 @@ class MixedPair:
         self.chain.faults(1)
 
     def pauses(self) -> None:
-        # In 0.2.0, a pause at the primary does not reach the secondary.
-        is_shared = not version_of(older_program("holdfast-primary")).startswith("0.2.")
-        for at in self.both if is_shared else [self.secondary]:
+        for at in self.both:
             self.pause(at)
             self.primary.kill()
             self.stays([], f"after a pause at the {at.name}")
@@ -221,7 +217,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="scripts/prove mixed-pair", description=__doc__, allow_abbrev=False,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--from", metavar="COMMIT",
-                        help="the earlier release to build, unless HOLDFAST_OLDER_BIN is set: 2644558, fd46cc11, 8e54cabd or cd8e1f75 (default)")
+                        help="the earlier release to build, unless HOLDFAST_OLDER_BIN is set: cd8e1f75 (default) or a later one")
     parser.add_argument("--keep-logs", action="store_true", help="keep the programs' logs")
     options = parser.parse_args()
     return int(conclude("mixed-pair", lambda: prove(options.keep_logs)))

@@ -1,15 +1,14 @@
 """A rolling upgrade of an installed pair while duties continue, with real processes on the simulated chain.
 
 The earlier release installs two machines and a witness with its own `holdfast setup`; each is a folder and a loopback address. It
-adds keys, changes fee recipients, graffiti and beacon nodes, halts a key and pauses failover. A release without `holdfast set`
-adds keys and sets their fee recipients through the Keymanager API. The machines are upgraded in the order of
+adds keys, changes fee recipients, graffiti and beacon nodes, halts a key and pauses failover. The machines are upgraded in the order of
 docs/operate/upgrade.md, and then the secondary is rolled back and upgraded again. In both mixed states, each instance is asked for a
 failover and a failback.
 
 The chain must receive every duty, nothing from the halted key and nothing slashable. Every block must have its key's settings.
 Finally the primary is killed: nothing may attest until `holdfast resume`, and the halted key must attest after a lift.
 
-From 0.4.0 on, the earlier release also gets a notification target and ping URLs, and warns of the halt. Each upgraded instance must
+The earlier release also gets a notification target and ping URLs, and warns of the halt. Each upgraded instance must
 notify and ping while it is on duty. The warning must get its all-clear after the lift, and not before.
 """
 import argparse
@@ -26,7 +25,6 @@ from typing import Any
 
 from cli.setup.alarm_services import AlarmService
 from harness import http_json
-from harness.baseline import fork_of_older_release
 from harness.cluster import Chain, fee_recipient_of
 from harness.processes import (
     Process,
@@ -59,7 +57,7 @@ def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/prove upgrade", description=__doc__, allow_abbrev=False,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--from", metavar="COMMIT",
-                        help="the release to build and upgrade from, unless HOLDFAST_OLDER_BIN is set: 5114cf6, 2644558, fd46cc11, 8e54cabd or cd8e1f75 (default)")
+                        help="the release to build and upgrade from, unless HOLDFAST_OLDER_BIN is set: cd8e1f75 (default) or a later one")
     parser.add_argument("--no-pause", action="store_true", help="leave automatic failover on")
     parser.add_argument("--slot-ms", type=int, default=4000, metavar="MS", help="length of a slot (default 4000)")
     parser.add_argument("--json", action="store_true", help="print only the JSON line")
@@ -89,8 +87,8 @@ def attesters(chain: Chain, slot: int) -> set[int]:
 class Judge:
     """Compares the chain with the operator's instructions, from the next slot on. Call turn() every few seconds."""
 
-    def __init__(self, chain: Chain, defaults_changed: bool) -> None:
-        self._chain, self._defaults_changed = chain, defaults_changed
+    def __init__(self, chain: Chain) -> None:
+        self._chain = chain
         self._next = chain.time.slot() + 1
         self.book = SlotBook(chain, self._next)
         self.expected_recipients: dict[int, str] = {}  # by the slot of each block
@@ -110,12 +108,11 @@ class Judge:
             self.problems.append(f"slot {slot}: no block")
             return
         proposer, body = int(block["data"]["message"]["proposer_index"]), block["data"]["message"]["body"]
-        default = NEW_DEFAULT_RECIPIENT if self._defaults_changed else FEE_RECIPIENT
-        expected = ADDED_RECIPIENT if proposer in ADDED else OWN_RECIPIENT if proposer in WITH_OWN_SETTING else default
+        expected = ADDED_RECIPIENT if proposer in ADDED else OWN_RECIPIENT if proposer in WITH_OWN_SETTING else NEW_DEFAULT_RECIPIENT
         self.expected_recipients[slot] = expected
         if (paid := fee_recipient_of(body)) != expected:
             self.problems.append(f"slot {slot}: validator {proposer} paid {paid} instead of {expected}")
-        if self._defaults_changed and bytes.fromhex(body["graffiti"][2:]).rstrip(b"\0") != GRAFFITI.encode():
+        if bytes.fromhex(body["graffiti"][2:]).rstrip(b"\0") != GRAFFITI.encode():
             self.problems.append(f"slot {slot}: validator {proposer} used the graffiti {body['graffiti']}")
 
     def all_groups_proposed(self, first: int) -> bool:
@@ -143,9 +140,9 @@ class Alarms:
         self.monitors = {name: AlarmService() for name in INSTANCES}
 
     def about_halt(self, all_clear: bool) -> list[str]:
-        """The texts of the warnings or all-clears. The notifications of 0.4.0 have no `code`."""
+        """The texts of the warnings or all-clears."""
         return [one["text"] for one in self.target.received if (one["severity"] == "info") == all_clear and one["event"] == "check"
-                and "halt" in one.get("code", one["text"])]
+                and "halt" in one["code"]]
 
     def takeovers(self, name: str) -> int:
         return self.target.senders("takeover").count(name)
@@ -155,7 +152,7 @@ class Upgrade:
     def __init__(self, run: Run, machines: dict[str, Machine], options: argparse.Namespace) -> None:
         self._run, self._machines, self._options = run, machines, options
         rig = start_rig(run, validators=VALIDATORS, slot_ms=options.slot_ms, block_at=1 / 6, genesis_delay_ms=GENESIS_DELAY_MS,
-                        fork=fork_of_older_release(), members=0, nodes=4, proposals_of_ours=1, sim_options=["--score", f"0:{HALTED}", *FINALIZING])
+                        members=0, nodes=4, proposals_of_ours=1, sim_options=["--score", f"0:{HALTED}", *FINALIZING])
         self._chain, self._keystores = rig.chain, pathlib.Path(rig.keystores)
         self._keys = self._chain.public_keys()
         self._added = pathlib.Path(run.path("added"))
@@ -163,9 +160,7 @@ class Upgrade:
         self._while_waiting: Callable[[], None] = lambda: None
         with older():
             self._cli = dict.fromkeys(HOSTS, program("holdfast"))  # each machine uses the release that it has
-            self._has_set = run_program([program("holdfast"), "set", "--help"]).returncode == 0
-            # Earlier releases do not store their open warnings.
-            self._alarms = Alarms() if tuple(map(int, version().split(".")[:2])) >= (0, 4) else None
+        self._alarms = Alarms()
 
     def go(self) -> dict[str, Any]:
         started = time.time()
@@ -175,7 +170,7 @@ class Upgrade:
             self._configure()
         if self._chain.info["fork"] == "gloas":  # published proposer preferences stay in force for up to two epochs
             self._chain.time.wait_slot(self._chain.time.slot() + 2 * self._chain.time.slots_per_epoch)
-        judge = Judge(self._chain, self._has_set)
+        judge = Judge(self._chain)
         self._while_waiting = judge.turn
         try:
             self._upgrade(judge)
@@ -188,9 +183,8 @@ class Upgrade:
         problems = judge.problems + self._end_pause_and_halt()
         slashable = self._chain.totals([]).slashable
         return {"proof": "upgrade", "holds": not problems and not slashable, "from": earlier, "to": version(),
-                "configured_with": "holdfast set" if self._has_set else "Keymanager API", "paused": not self._options.no_pause,
-                "alarms": self._alarms is not None, "handovers": self._handovers, **figures, "slashable": slashable, "problems": problems[:20],
-                "took_seconds": round(time.time() - started)}
+                "paused": not self._options.no_pause, "handovers": self._handovers, **figures, "slashable": slashable,
+                "problems": problems[:20], "took_seconds": round(time.time() - started)}
 
     def _install(self) -> None:
         self._added.mkdir(0o700)
@@ -215,16 +209,11 @@ class Upgrade:
         self._say(f"{version()} is installed")
 
     def _configure(self) -> None:
-        if self._has_set:
-            self._configure_with_commands()
-        else:
-            self._configure_with_keymanager_api()
-        if self._alarms:
-            self._configure_alarms(self._alarms)
+        self._configure_with_commands()
+        self._configure_alarms(self._alarms)
         self._protection("primary", "halt", self._keys[HALTED])
         if not self._options.no_pause:
-            self._instance("secondary", "pause")  # 0.2.0 passes a pause on only from the secondary
-        # An upgrade from 5114cf6 treats a key that has never signed as new, which costs it the rest of the epoch.
+            self._instance("secondary", "pause")
         silent = set(range(HALTED))
 
         def all_have_attested() -> bool:
@@ -233,9 +222,8 @@ class Upgrade:
 
         self._wait(all_have_attested, "an attestation of every key")
         self._say("all keys have attested")
-        if alarms := self._alarms:
-            self._wait(lambda: alarms.about_halt(all_clear=False), "the warning about the halt")
-            self._wait(lambda: alarms.monitors["primary"].pings, "the first ping")
+        self._wait(lambda: self._alarms.about_halt(all_clear=False), "the warning about the halt")
+        self._wait(lambda: self._alarms.monitors["primary"].pings, "the first ping")
 
     def _configure_alarms(self, alarms: Alarms) -> None:
         for name in reversed(INSTANCES):
@@ -248,7 +236,6 @@ class Upgrade:
 
     def _configure_with_commands(self) -> None:
         primary = self._machines["primary"]
-        # 2644558 can delay its first key synchronization by 30 s, and until then `holdfast set` exits with 3.
         self._wait(lambda: "Paired with primary" in self._machines["secondary"].logs(1000), "the instances to pair")
         self._wait_slots(2)
         (self._added / "settings.toml").write_text(
@@ -260,26 +247,6 @@ class Upgrade:
             self._finish(self._machines[name].begin("set", "--yes", "--beacon-nodes", self._chain.nodes[node + 2]))
             self._chain.restart(node, 3_600_000)  # an instance that returns to this node misses its duties
         self._holdfast("primary", "keys", "add", "--from", self._added, "--new-validators", "--cluster", primary.settings("cluster.toml"))
-
-    def _configure_with_keymanager_api(self) -> None:
-        machine, address = self._machines["secondary"], f"127.0.0.1:{free_ports(1)[0]}"
-        machine.set_option("secondary", "keymanager-listen", address)
-        self._restart("secondary", "secondary")
-        self._wait_standby("secondary")
-        token = pathlib.Path(machine.path("var/lib/holdfast/secondary/keymanager-token")).read_text().split()[-1]
-
-        def post(path: str, body: object) -> None:
-            url = f"http://{address}/eth/v1/{path}"
-            status, text = http_json.request("POST", url, body, 60, {"Authorization": "Bearer " + token})
-            if status >= 300:
-                raise http_json.HttpError(url, status, text)
-
-        files = sorted(self._added.glob("*.json"))
-        post("keystores", {"keystores": [file.read_text() for file in files],
-                           "passwords": [file.with_suffix(".txt").read_text().strip() for file in files]})
-        for group, recipient in (ADDED, ADDED_RECIPIENT), (WITH_OWN_SETTING, OWN_RECIPIENT):
-            for index in group:
-                post(f"validator/{self._keys[index]}/feerecipient", {"ethaddress": recipient})
 
     def _upgrade(self, judge: Judge) -> None:
         self._wait_slots(QUIET_SLOTS)
@@ -311,12 +278,10 @@ class Upgrade:
             self._instance("secondary", "resume")
         self._wait_slots(2)
         self._wait(self._attesting, "an attestation of the secondary")
-        if self._alarms:
-            problems += [f"an all-clear during the halt: {text}" for text in self._alarms.about_halt(all_clear=True)]
+        problems += [f"an all-clear during the halt: {text}" for text in self._alarms.about_halt(all_clear=True)]
         self._protection("secondary", "lift", self._keys[HALTED])
         self._wait(lambda: HALTED in self._attesting(), "an attestation of the lifted key")
-        if alarms := self._alarms:
-            self._wait(lambda: alarms.about_halt(all_clear=True), "the all-clear of the halt")
+        self._wait(lambda: self._alarms.about_halt(all_clear=True), "the all-clear of the halt")
         return problems
 
     def _replace_programs(self, name: str, *parts: str) -> None:
@@ -341,14 +306,13 @@ class Upgrade:
     def _watch(self, name: str, judge: Judge) -> None:
         """Puts the instance on duty for the length of an epoch, until each group of keys has proposed, and until its alarms work."""
         alarms = self._alarms
-        takeovers, pings = (alarms.takeovers(name), alarms.monitors[name].pings) if alarms else (0, 0)
+        takeovers, pings = alarms.takeovers(name), alarms.monitors[name].pings
         self._hand_over(name, name)
         first = self._chain.time.slot() + 1
         self._wait_slots(self._chain.time.slots_per_epoch)
         self._wait(lambda: judge.all_groups_proposed(first), "a block of each group of keys")
-        if alarms:
-            self._wait(lambda: alarms.takeovers(name) > takeovers, f"the {name}'s notification of its takeover")
-            self._wait(lambda: alarms.monitors[name].pings > pings, f"a ping of the {name}")
+        self._wait(lambda: alarms.takeovers(name) > takeovers, f"the {name}'s notification of its takeover")
+        self._wait(lambda: alarms.monitors[name].pings > pings, f"a ping of the {name}")
 
     def _hand_over_from_each(self) -> None:
         for at in INSTANCES:

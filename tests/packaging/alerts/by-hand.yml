@@ -1,4 +1,4 @@
-# Constructed series for labels, signers and older releases. Cases that span hours are in by-hand-hours.yml.
+# Constructed series for labels and signers. Cases that span hours are in by-hand-hours.yml.
 rule_files: [../../../packaging/prometheus/holdfast.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -68,66 +68,3 @@ tests:
         eval_time: 10m
         exp_samples:
           - {labels: '{alertname="HoldfastProtectorDown", member="p1"}', value: 1}
-
-  - name: a healthy pair with one instance of 0.4.0
-    interval: 1m
-    input_series:
-      - {series: 'up{job="holdfast", instance="primary"}', values: '1x10'}
-      - {series: 'holdfast_info{job="holdfast", instance="primary", version="0.4.0+8e54cab"}', values: '1x10'}
-      - {series: 'ha_ready{job="holdfast", instance="primary"}', values: '1x10'}
-      - {series: 'up{job="holdfast", instance="secondary"}', values: '1x10'}
-      - {series: 'holdfast_problems{job="holdfast", instance="secondary"}', values: '1x10'}
-      - {series: 'ha_ready{job="holdfast", instance="secondary"}', values: '1x10'}
-      - {series: 'ha_state{job="holdfast", instance="primary", state="on_duty"}', values: '1x10'}
-    promql_expr_test:
-      - expr: count by (alertname, member, host) (count_over_time(ALERTS{alertstate="firing"}[10m]))
-        eval_time: 10m
-        exp_samples: []
-
-  - name: the instance of 0.4.0 dies
-    interval: 1m
-    input_series:
-      - {series: 'up{job="holdfast", instance="primary"}', values: '1 0x9'}
-      - {series: 'holdfast_info{job="holdfast", instance="primary", version="0.4.0+8e54cab"}', values: '1 stale'}
-      - {series: 'ha_ready{job="holdfast", instance="primary"}', values: '1 stale'}
-      - {series: 'up{job="holdfast", instance="secondary"}', values: '1x10'}
-      - {series: 'holdfast_problems{job="holdfast", instance="secondary"}', values: '1x10'}
-      - {series: 'ha_ready{job="holdfast", instance="secondary"}', values: '1x10'}
-      - {series: 'ha_state{job="holdfast", instance="secondary", state="on_duty"}', values: '1x10'}
-      - {series: 'holdfast_problem{job="holdfast", instance="secondary", alert="HoldfastSecondaryOnDuty", code="machine_down", severity="warning"}', values: '_ 1x9'}
-    promql_expr_test:
-      - expr: count by (alertname, member, host) (count_over_time(ALERTS{alertstate="firing"}[10m]))
-        eval_time: 10m
-        exp_samples:
-          - {labels: '{alertname="HoldfastSecondaryOnDuty"}', value: 1}
-
-  - name: only the instance of 0.4.0 survives
-    interval: 1m
-    input_series:
-      - {series: 'up{job="holdfast", instance="primary"}', values: '1x10'}
-      - {series: 'holdfast_info{job="holdfast", instance="primary", version="0.4.0+8e54cab"}', values: '1x10'}
-      - {series: 'ha_ready{job="holdfast", instance="primary"}', values: '1x10'}
-      - {series: 'up{job="holdfast", instance="secondary"}', values: '1 0x9'}
-      - {series: 'holdfast_problems{job="holdfast", instance="secondary"}', values: '1 stale'}
-      - {series: 'ha_ready{job="holdfast", instance="secondary"}', values: '1 stale'}
-      - {series: 'ha_state{job="holdfast", instance="primary", state="on_duty"}', values: '1x10'}
-    promql_expr_test:
-      - expr: count by (alertname, member, host) (count_over_time(ALERTS{alertstate="firing"}[10m]))
-        eval_time: 10m
-        exp_samples:
-          - {labels: '{alertname="HoldfastNoRelief"}', value: 1}
-
-  - name: a single instance of 0.4.0 holds in a chain split
-    interval: 1m
-    input_series:
-      - {series: 'up{job="holdfast", instance="primary"}', values: '1x10'}
-      - {series: 'holdfast_info{job="holdfast", instance="primary", version="0.4.0+8e54cab"}', values: '1x10'}
-      - {series: 'ha_ready{job="holdfast", instance="primary"}', values: '1x10'}
-      - {series: 'ha_state{job="holdfast", instance="primary", state="on_duty"}', values: '1x10'}
-      - {series: 'holdfast_check_good{job="holdfast", instance="primary", check="chain_split"}', values: '1 0x9'}
-    promql_expr_test:
-      - expr: count by (alertname, member, host) (count_over_time(ALERTS{alertstate="firing"}[10m]))
-        eval_time: 10m
-        exp_samples:
-          - {labels: '{alertname="HoldfastRulesTooNew"}', value: 1}
-          - {labels: '{alertname="HoldfastSigningStopped"}', value: 1}
