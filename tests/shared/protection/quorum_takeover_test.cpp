@@ -38,12 +38,13 @@ struct QuorumTakeoverTest : QuorumClientFixture {
 
 TEST_F(QuorumTakeoverTest, ProtectorsBefore050_CountForNothing_UntilTheyAreUpgraded) {
     protector(2).version = protector(3).version = "holdfast-protector 0.4.0+8e54cab";
+    const std::uint64_t before = protector(2).tenure.generation;
     group.spawn("refresh", second->refresh(clock.steady() + seconds{1}));
     time.advance(seconds{1});
     const Result<Promise> refused = acquire(*second);
     ASSERT_FALSE(refused);
     EXPECT_THAT(refused.error().message, HasSubstr("runs Holdfast 0.4.0+8e54cab, which this release refuses"));
-    EXPECT_EQ(protector(2).tenure.generation, 0U) << "it was not even asked";
+    EXPECT_EQ(protector(2).tenure.generation, before) << "it was not even asked";
     EXPECT_EQ(std::ranges::count(second->members(), true, &MemberStatus::unsupported_release), 2);
     protector(2).version = "holdfast-protector 0.5.0+unknown";
     EXPECT_TRUE(acquire(*second));
