@@ -31,7 +31,7 @@ holdfast_fuzz_target(wire SOURCES fuzz_wire.cpp LINKS protection)
 holdfast_fuzz_target(client SOURCES fuzz_client.cpp LINKS net)
 holdfast_fuzz_target(distributed SOURCES fuzz_distributed.cpp LINKS distributed_testing distributed_operations distributed_duties)
 holdfast_fuzz_target(keys SOURCES fuzz_keys.cpp LINKS signing signing_remote duties)
-holdfast_fuzz_target(requests SOURCES fuzz_requests.cpp LINKS signer instance_services distributed_testing beacon_testing)
+holdfast_fuzz_target(requests SOURCES fuzz_requests.cpp LINKS signer distributed_instance distributed_testing beacon_testing)
 holdfast_fuzz_target(stakewise SOURCES fuzz_stakewise.cpp LINKS relayer)
 holdfast_fuzz_target(state SOURCES fuzz_state.cpp LINKS instance protector)
 
