@@ -4,6 +4,7 @@ holdfast_cold(lock/dealer.cpp lock/deposit_file.cpp lock/enr.cpp lock/lock.cpp l
     p2p/registration_exchange.cpp p2p/transport_metrics.cpp p2p/transport_settings.cpp p2p/violations.cpp dkg/added_validators.cpp
     reshare/history_transfer.cpp reshare/past_shares.cpp reshare/stop_receipt.cpp operations/operation_files.cpp
     operations/registrations.cpp operations/registration_store.cpp operations/test_signatures.cpp)
+holdfast_module(distributed_cryptography SOURCES cryptography/threshold.cpp cryptography/verifiable_sharing.cpp LINKS ethereum)
 holdfast_module(distributed
     SOURCES node.cpp peer_messages.cpp lock/dealer.cpp lock/deposit_file.cpp lock/enr.cpp lock/lock.cpp lock/lock_check.cpp
         lock/lock_hash.cpp lock/lock_read.cpp lock/networks.cpp lock/new_lock.cpp lock/node_folder.cpp
@@ -17,7 +18,7 @@ holdfast_module(distributed
         dkg/added_validators.cpp reshare/history_transfer.cpp reshare/past_shares.cpp reshare/stop_receipt.cpp
         operations/operation_files.cpp operations/registrations.cpp operations/registration_store.cpp
         operations/test_signatures.cpp
-    LINKS protection signing beacon ethereum net base OpenSSL::Crypto PkgConfig::JSONCPP)
+    LINKS distributed_cryptography protection signing beacon ethereum net base OpenSSL::Crypto PkgConfig::JSONCPP)
 target_link_libraries(holdfast_distributed PRIVATE PkgConfig::TOMLPLUSPLUS)
 add_subdirectory(duties)
 # Key generation and the other operations that only the command-line tool performs.

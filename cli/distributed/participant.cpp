@@ -2,12 +2,12 @@
 
 #include <openssl/crypto.h>
 
+#include "distributed/cryptography/threshold.hpp"
 #include "distributed/dkg/node_files.hpp"
 #include "distributed/lock/enr.hpp"
 #include "distributed/lock/node_folder.hpp"
 #include "distributed/p2p/http_transport.hpp"
 #include "shared/base/file.hpp"
-#include "shared/ethereum/threshold.hpp"
 
 namespace holdfast::cli {
 

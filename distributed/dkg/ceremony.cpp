@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "distributed/cryptography/verifiable_sharing.hpp"
 #include "distributed/dkg/encrypted_shares.hpp"
 #include "distributed/lock/enr.hpp"
 #include "distributed/lock/lock_check.hpp"
@@ -12,7 +13,6 @@
 #include "shared/base/assert.hpp"
 #include "shared/ethereum/bls.hpp"
 #include "shared/ethereum/hash.hpp"
-#include "shared/ethereum/verifiable_sharing.hpp"
 #include "shared/protection/octets.hpp"
 
 namespace holdfast::distributed {

@@ -1,12 +1,12 @@
 // Creates this node's DKG messages.
 #include <algorithm>
 
+#include "distributed/cryptography/verifiable_sharing.hpp"
 #include "distributed/dkg/ceremony.hpp"
 #include "distributed/dkg/derived_random.hpp"
 #include "distributed/dkg/encrypted_shares.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/ethereum/bls.hpp"
-#include "shared/ethereum/verifiable_sharing.hpp"
 #include "shared/protection/octets.hpp"
 
 namespace holdfast::distributed {

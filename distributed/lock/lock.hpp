@@ -9,11 +9,11 @@
 #include <unordered_map>
 #include <vector>
 
+#include "distributed/cryptography/threshold.hpp"
 #include "shared/base/result.hpp"
 #include "shared/base/types.hpp"
 #include "shared/ethereum/containers.hpp"
 #include "shared/ethereum/secp256k1.hpp"
-#include "shared/ethereum/threshold.hpp"
 #include "shared/ethereum/validator_messages.hpp"
 
 namespace holdfast::distributed {

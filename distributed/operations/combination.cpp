@@ -5,12 +5,12 @@
 #include <set>
 #include <utility>
 
+#include "distributed/cryptography/threshold.hpp"
 #include "distributed/lock/deposit_file.hpp"
 #include "distributed/operations/registrations.hpp"
 #include "shared/ethereum/bls.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/ethereum/ssz.hpp"
-#include "shared/ethereum/threshold.hpp"
 
 namespace holdfast::distributed {
 namespace {

@@ -1,12 +1,12 @@
 #include "distributed/operations/test_signatures.hpp"
 
+#include "distributed/cryptography/threshold.hpp"
 #include "shared/base/json_reader.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/text.hpp"
 #include "shared/ethereum/bls.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/ethereum/ssz.hpp"
-#include "shared/ethereum/threshold.hpp"
 
 namespace holdfast::distributed {
 namespace {

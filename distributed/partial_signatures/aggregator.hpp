@@ -7,11 +7,11 @@
 #include <span>
 #include <vector>
 
+#include "distributed/cryptography/threshold.hpp"
 #include "distributed/lock/lock.hpp"
 #include "shared/base/random.hpp"
 #include "shared/base/result.hpp"
 #include "shared/ethereum/bls.hpp"
-#include "shared/ethereum/threshold.hpp"
 
 namespace holdfast::distributed {
 

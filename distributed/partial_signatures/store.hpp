@@ -9,9 +9,9 @@
 #include <optional>
 #include <vector>
 
+#include "distributed/cryptography/threshold.hpp"
 #include "distributed/qbft/leaders.hpp"
 #include "shared/base/types.hpp"
-#include "shared/ethereum/threshold.hpp"
 
 namespace holdfast::distributed {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "distributed/cryptography/threshold.hpp"
 #include "shared/base/result.hpp"
 #include "shared/base/types.hpp"
-#include "shared/ethereum/threshold.hpp"
 #include "stakewise/common/network.hpp"
 
 namespace holdfast::stakewise {

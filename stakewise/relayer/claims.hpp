@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "shared/ethereum/threshold.hpp"
+#include "distributed/cryptography/threshold.hpp"
 #include "stakewise/relayer/store.hpp"
 
 namespace holdfast::relayer {

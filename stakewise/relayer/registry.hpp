@@ -20,9 +20,9 @@
 #include <utility>
 #include <vector>
 
+#include "distributed/cryptography/threshold.hpp"
 #include "shared/base/time.hpp"
 #include "shared/base/types.hpp"
-#include "shared/ethereum/threshold.hpp"
 #include "stakewise/common/cluster.hpp"
 #include "stakewise/common/signing.hpp"
 #include "stakewise/relayer/oracle_shares.hpp"

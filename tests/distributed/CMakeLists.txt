@@ -17,4 +17,9 @@ holdfast_test(distributed_test
         distributed_operations distributed_instance
     LABELS unit distributed
     TIMEOUT 480)
+find_package(ZLIB REQUIRED)
+holdfast_test(distributed_cryptography_test
+    SOURCES cryptography/threshold_test.cpp cryptography/verifiable_sharing_test.cpp ../shared/ethereum/vectors.cpp
+    LINKS distributed_cryptography ZLIB::ZLIB PkgConfig::JSONCPP
+    LABELS unit distributed)
 holdfast_python_test(distributed_program MODULE program_test LABELS process distributed)

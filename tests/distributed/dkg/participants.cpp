@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "distributed/cryptography/threshold.hpp"
 #include "distributed/lock/enr.hpp"
-#include "shared/ethereum/threshold.hpp"
 
 namespace holdfast::distributed {
 

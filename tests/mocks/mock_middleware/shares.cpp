@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "shared/ethereum/threshold.hpp"
+#include "distributed/cryptography/threshold.hpp"
 
 namespace holdfast::testing {
 

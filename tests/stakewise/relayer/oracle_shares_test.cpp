@@ -2,8 +2,8 @@
 // recovers the exit signature.
 #include "stakewise/relayer/oracle_shares.hpp"
 
+#include "distributed/cryptography/threshold.hpp"
 #include "shared/ethereum/bls.hpp"
-#include "shared/ethereum/threshold.hpp"
 #include "tests/stakewise/common/samples.hpp"
 
 namespace holdfast::relayer {

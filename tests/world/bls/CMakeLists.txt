@@ -5,4 +5,4 @@ holdfast_setup(holdfast_insecure_blst)
 target_compile_options(holdfast_insecure_blst PRIVATE -O2)
 target_link_libraries(holdfast_insecure_blst PUBLIC blst OpenSSL::Crypto)
 
-holdfast_test(insecure_blst_test SOURCES insecure_blst_test.cpp LINKS insecure_blst ethereum LABELS unit world)
+holdfast_test(insecure_blst_test SOURCES insecure_blst_test.cpp LINKS insecure_blst distributed_cryptography LABELS unit world)

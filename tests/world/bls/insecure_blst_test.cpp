@@ -3,12 +3,12 @@
 
 #include <vector>
 
+#include "distributed/cryptography/threshold.hpp"
+#include "distributed/cryptography/verifiable_sharing.hpp"
 #include "shared/base/random.hpp"
 #include "shared/ethereum/bls.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/ethereum/interop_keys.hpp"
-#include "shared/ethereum/threshold.hpp"
-#include "shared/ethereum/verifiable_sharing.hpp"
 
 namespace holdfast::ethereum {
 namespace {

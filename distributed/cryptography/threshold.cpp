@@ -1,4 +1,4 @@
-#include "shared/ethereum/threshold.hpp"
+#include "distributed/cryptography/threshold.hpp"
 
 #include <blst.h>
 
@@ -9,9 +9,9 @@
 #include <set>
 #include <string>
 
+#include "distributed/cryptography/field_scalar.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/ethereum/bls.hpp"
-#include "shared/ethereum/field_scalar.hpp"
 
 namespace holdfast::ethereum {
 namespace {

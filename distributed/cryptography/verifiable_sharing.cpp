@@ -1,4 +1,4 @@
-#include "shared/ethereum/verifiable_sharing.hpp"
+#include "distributed/cryptography/verifiable_sharing.hpp"
 
 #include <blst.h>
 
@@ -6,9 +6,9 @@
 #include <bit>
 #include <string>
 
+#include "distributed/cryptography/field_scalar.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/ethereum/bls.hpp"
-#include "shared/ethereum/field_scalar.hpp"
 
 namespace holdfast::ethereum {
 namespace {

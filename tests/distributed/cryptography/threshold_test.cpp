@@ -1,6 +1,6 @@
 // Goal: any `threshold` shares recover the key, fewer do not, and every invalid share is detected. Method: keys split here at
 // arbitrary indices, and the clusters in $HOLDFAST_SHARED/dv-samples, which other programs generated.
-#include "shared/ethereum/threshold.hpp"
+#include "distributed/cryptography/threshold.hpp"
 
 #include <gtest/gtest.h>
 

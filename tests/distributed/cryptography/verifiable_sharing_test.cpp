@@ -1,11 +1,11 @@
 // Goal: dealers generate shares of a key that none of them held, and can reshare an existing key. Method: all dealers run in
 // one process, so that the group key can be inspected.
-#include "shared/ethereum/verifiable_sharing.hpp"
+#include "distributed/cryptography/verifiable_sharing.hpp"
 
 #include <gtest/gtest.h>
 
+#include "distributed/cryptography/threshold.hpp"
 #include "shared/ethereum/bls.hpp"
-#include "shared/ethereum/threshold.hpp"
 
 namespace holdfast::ethereum {
 namespace {
