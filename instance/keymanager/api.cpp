@@ -239,9 +239,9 @@ Api::Response Api::of_validator(net::ServerRequest& request) {
             404, "the routes of a validator are feerecipient, gas_limit, graffiti, builder_config and voluntary_exit");
     const Result<PublicKey> key = parse_hex<PublicKey>(rest.substr(0, slash));
     if (!key) co_return make_error(400, "invalid public key: expected 0x and 96 hexadecimal digits");
-    std::optional<DistributedKeys> in_cluster;
-    if (sources_.distributed_keys) in_cluster = sources_.distributed_keys(key.value());
-    const DistributedKeys keys = in_cluster.value_or(DistributedKeys{key.value(), key.value()});
+    std::optional<ShareAndValidator> in_cluster;
+    if (sources_.find_share) in_cluster = sources_.find_share(key.value());
+    const ShareAndValidator keys = in_cluster.value_or(ShareAndValidator{key.value(), key.value()});
     // A DV node also serves validators whose shares are in a third-party client.
     if (!(in_cluster ? manager_.allows(keys.share) : uses(keys.share))) {
         co_return make_error(404, "this instance does not have the key " + to_hex(key.value()));

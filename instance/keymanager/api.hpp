@@ -24,8 +24,8 @@ struct ListedRemoteKey {
     std::string url{};  // redacted
 };
 
-// The two keys that name a validator on a DV node.
-struct DistributedKeys {
+// The two keys that name a validator of which this instance has a share.
+struct ShareAndValidator {
     PublicKey share;
     PublicKey validator;
 };
@@ -47,7 +47,7 @@ struct ApiSources {
     // Signs an exit without publishing it. The epoch defaults to the current one. kNotFound if the key is not on the chain.
     std::function<Task<Result<ethereum::SignedVoluntaryExit>>(PublicKey, std::optional<Epoch>)> sign_exit;
     // Given either of the two keys. Unset, or nothing, for a key outside a DV cluster.
-    std::function<std::optional<DistributedKeys>(const PublicKey&)> distributed_keys;
+    std::function<std::optional<ShareAndValidator>(const PublicKey&)> find_share;
 };
 
 class Api {

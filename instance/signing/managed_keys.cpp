@@ -154,11 +154,11 @@ keymanager::ApiSources ManagedKeys::api_sources() {
         return protection::has_temporary_standby(std::filesystem::path{settings_.cluster_file}.parent_path());
     };
     sources.sign_exit = [this](PublicKey key, std::optional<Epoch> epoch) { return sign_exit(key, epoch); };
-    sources.distributed_keys = [this](const PublicKey& key) -> std::optional<keymanager::DistributedKeys> {
+    sources.find_share = [this](const PublicKey& key) -> std::optional<keymanager::ShareAndValidator> {
         const duties::ValidatorRegistry& registry = registry_;
         const PublicKey validator = registry.validator_key(key);
         if (!registry.proposers().agreed.contains(validator)) return std::nullopt;
-        return keymanager::DistributedKeys{registry.share_key(key), validator};
+        return keymanager::ShareAndValidator{registry.share_key(key), validator};
     };
     return sources;
 }

@@ -12,7 +12,7 @@ import unittest
 from harness.cluster import program
 
 PAIR = ("holdfast-primary", "holdfast-secondary")
-OTHER_PRODUCTS = re.compile(r"distributed|stakewise|validator_api|qbft|charon", re.IGNORECASE)
+OTHER_PRODUCTS = re.compile(r"distributed|stakewise|validator_api|qbft|charon|lagrange", re.IGNORECASE)
 NO_FOLDER = "dv-node-dir: /missing/node0 does not exist"
 
 

@@ -29,7 +29,7 @@ struct ApiTest : ::testing::Test {
     duties::ProposerSettings settings;
     signing::KeySettings of_files;
     std::string token_file{directory / "token"};
-    std::optional<DistributedKeys> in_cluster;
+    std::optional<ShareAndValidator> in_cluster;
     std::unique_ptr<Api> api;
 
     ApiTest() {
@@ -42,7 +42,7 @@ struct ApiTest : ::testing::Test {
         sources.of_files = [this](const PublicKey&) { return of_files; };
         sources.gas_limit_of_chain = [] { return std::optional<std::uint64_t>{36'000'000}; };
         sources.sign_exit = [](PublicKey key, std::optional<Epoch> epoch) { return exit_of(key, epoch); };
-        sources.distributed_keys = [this](const PublicKey&) { return in_cluster; };
+        sources.find_share = [this](const PublicKey&) { return in_cluster; };
         api = std::make_unique<Api>(*instance.manager, workers, token_file, std::move(sources));
         instance.configure(key_of(0));
     }
@@ -72,7 +72,7 @@ TEST_F(ApiTest, Token_IsTheLastLineOfTheCurrentFile) {
 
 // The share is in a third-party client, so the instance has no such key.
 TEST_F(ApiTest, OnADvNode_TheClustersValuesAreReportedAndNotChanged) {
-    in_cluster = DistributedKeys{key_of(8), key_of(9)};
+    in_cluster = ShareAndValidator{key_of(8), key_of(9)};
     settings.agreed[key_of(9)].message = {Address{{7}}, 45'000'000, 1, key_of(9)};
     for (const std::uint64_t key : {8U, 9U}) {
         EXPECT_THAT(ask("GET", of(key, "feerecipient")).body, HasSubstr(to_hex(Address{{7}})));
