@@ -26,10 +26,11 @@ exit "$(cat "$0.$$")"
 """
 
 
-def _read(path: object) -> str:
-    """Empty if the process is gone."""
+def _read(path: str) -> str:
+    """Empty if the process is gone. Every poll reads many files, so this avoids the cost of pathlib and of text files."""
     try:
-        return pathlib.Path(str(path)).read_text(encoding="utf-8")
+        with open(path, "rb", buffering=0) as file:
+            return file.read().decode()
     except (FileNotFoundError, ProcessLookupError):
         return ""
 
@@ -62,7 +63,7 @@ class ChildProcesses:
 
     def attach(self, simulated: Simulation) -> None:
         self._simulation = simulated
-        simulated.spawn(self._keep_polling)
+        simulated.repeat(self._poll, _POLL_SECONDS)
 
     def close(self) -> None:
         """Call it while the host still runs."""
@@ -91,17 +92,18 @@ class ChildProcesses:
             self._follow(pid, self.running[pid])
 
     def _pids(self) -> set[int]:
-        return {int(pid) for file in pathlib.Path(f"/proc/{self._simulation.pid}/task").glob("*/children") for pid in _read(file).split()}
+        tasks = f"/proc/{self._simulation.pid}/task"
+        with contextlib.suppress(FileNotFoundError):
+            return {int(pid) for task in os.listdir(tasks) for pid in _read(f"{tasks}/{task}/children").split()}
+        return set()
 
-    def _keep_polling(self) -> None:
-        while True:
-            for pid, child in list(self.running.items()):
-                self._follow(pid, child)
-            for pid in sorted(self._pids() - self._seen):
-                self._seen.add(pid)
-                if _wait_for_state(pid, "TZ") == "T":
-                    self._start(pid)
-            self._simulation.wait(lambda: False, _POLL_SECONDS)
+    def _poll(self) -> None:
+        for pid, child in list(self.running.items()):
+            self._follow(pid, child)
+        for pid in sorted(self._pids() - self._seen):
+            self._seen.add(pid)
+            if _wait_for_state(pid, "TZ") == "T":
+                self._start(pid)
 
     def _start(self, pid: int) -> None:
         argv = _read(f"/proc/{pid}/cmdline").split("\0")[1:-1]

@@ -57,6 +57,7 @@ class _Task:
     turn: threading.Semaphore = dataclasses.field(default_factory=lambda: threading.Semaphore(0))
     done: Callable[[], object] = lambda: True
     until: float = math.inf
+    step: Callable[[], None] | None = None  # runs instead of a thread: see Simulation.repeat()
 
 
 class Simulation:
@@ -144,6 +145,18 @@ class Simulation:
         self._tasks.append(task)
         threading.Thread(target=run, daemon=True).start()
 
+    def repeat(self, function: Callable[[], None], seconds: float) -> None:
+        """Like a task that calls the function and waits in a loop, but without the cost of a thread. The function must not wait."""
+        task = _Task(done=lambda: False, until=self._now)
+
+        def step() -> None:
+            function()
+            task.until = self._now + round(seconds * 1e9)
+            self._tasks.append(task)
+
+        task.step = step
+        self._tasks.append(task)
+
     def concurrently(self, function: Callable[[Any], Any], items: Sequence[Any]) -> list[Any]:
         """As map(), but all calls begin at the same instant."""
         results: dict[int, Any] = {}
@@ -155,6 +168,9 @@ class Simulation:
     def _run_tasks(self) -> None:
         while task := next((task for task in self._tasks if task.until <= self._now or task.done()), None):
             self._tasks.remove(task)
+            if task.step:
+                task.step()
+                continue
             self._running = task
             task.turn.release()
             self._task_paused.acquire()
