@@ -110,21 +110,23 @@ struct FileContent {
 
 bool is_blank(std::string_view text) { return text.find_first_not_of(" \t\r\n") == std::string_view::npos; }
 
-// For a JSON or YAML file that may be a proposer configuration, but whose content cannot show it. Empty for any other.
-std::string unidentified_problem(const fs::path& file, const Result<std::string>& text) {
-    const std::string name = lower(file.filename().string());
-    if (name.starts_with('.')) return {};
-    if (!text) return text.error().cause == ErrorCause::kNotText ? text.error().message : "";
-    if (!is_blank(text.value()) || name.find("proposer") == std::string::npos) return {};
-    return file.string() + " is empty, so the keys' fee recipients are unknown: restore or remove it";
+// What a file that is not text is meant to be shows in its ASCII characters. They serve only to identify it: a file that
+// Holdfast uses must be text, and any other must not stop the start.
+std::string ascii_of(const fs::path& file) {
+    Result<std::string> bytes = read_file(file.string(), kWalletBytesMax);
+    if (!bytes) return {};
+    std::erase_if(bytes.value(), [](unsigned char byte) { return byte == 0 || byte > 0x7F; });
+    std::ranges::replace(bytes.value(), '\r', '\n');
+    return std::move(bytes).value();
 }
 
-// Whatever its encoding.
-bool mentions_crypto(const fs::path& file) {
-    Result<std::string> bytes = read_file(file.string(), kKeyFileBytesMax);
-    if (!bytes) return false;
-    std::erase(bytes.value(), '\0');
-    return bytes.value().find(R"("crypto")") != std::string::npos;
+bool is_not_text(const Result<std::string>& text) { return !text && text.error().cause == ErrorCause::kNotText; }
+
+// Only its name can identify an empty file.
+std::string empty_file_problem(const fs::path& file, std::string_view content) {
+    const std::string name = lower(file.filename().string());
+    if (!is_blank(content) || name.starts_with('.') || name.find("proposer") == std::string::npos) return {};
+    return file.string() + " is empty, so the keys' fee recipients are unknown: restore or remove it";
 }
 
 // A keystore with another extension is not loaded, because it may have been renamed to disable it.
@@ -364,11 +366,16 @@ private:
 
     void read_signer_file(const fs::path& file) {
         if (was_proposer_config(file) || is_followed(file)) return proposer_files_.push_back(file);
-        const Result<std::string> content = read_text_file(file.string(), kWalletBytesMax);
-        if (content && is_proposer_config(content.value())) return proposer_files_.push_back(file);
-        if (const std::string problem = unidentified_problem(file, content); !problem.empty())
+        const Result<std::string> read = read_text_file(file.string(), kWalletBytesMax);
+        if (!read && !is_not_text(read)) return;
+        const std::string content = read ? read.value() : ascii_of(file);
+        if (is_proposer_config(content)) return proposer_files_.push_back(file);
+        if (const std::string problem = empty_file_problem(file, content); !problem.empty())
             return problems_.push_back(problem);
-        if (content && is_blank(content.value())) return skip("empty file", shown(file));
+        if (is_blank(content)) return skip("empty file", shown(file));
+        const bool has_key =
+            content.find("keystoreFile") != std::string::npos || content.find("privateKey") != std::string::npos;
+        if (!read && has_key) return problems_.push_back(read.error().message);
         SignerKeys all = read_web3signer_file(file);
         std::ranges::move(all.problems, std::back_inserter(problems_));
         for (const std::string& why : all.unusable) skip(why, shown(file));
@@ -394,18 +401,17 @@ private:
         const std::uintmax_t size = fs::file_size(file, error);
         if (!error && size > kWalletBytesMax) return {Kind::kUnrelated};
         Result<std::string> text = read_text_file(file.string(), kWalletBytesMax);
+        if (!text && !is_not_text(text)) return {Kind::kJson};
+        std::string content = text ? std::move(text.value()) : ascii_of(file);
         // Commands import the file of this name, so they must not report it as skipped.
-        if (text && is_interchange(text.value()))
-            return {name == "slashing_protection.json" ? Kind::kIgnored : Kind::kUnrelated};
-        if (text && is_proposer_config(text.value())) return {Kind::kProposerConfig};
-        // Unrelated binary files may be named with a UUID too.
-        const bool is_json = file.extension() == ".json" || (!text && mentions_crypto(file));
-        if (std::string problem = unidentified_problem(file, text); is_json && !problem.empty())
+        if (is_interchange(content)) return {name == "slashing_protection.json" ? Kind::kIgnored : Kind::kUnrelated};
+        if (is_proposer_config(content)) return {Kind::kProposerConfig};
+        if (std::string problem = empty_file_problem(file, content); !problem.empty())
             return {.kind = Kind::kInvalid, .problem = std::move(problem)};
-        if (!text) return {Kind::kJson};
-        const JsonFacts facts = look_at_json(text.value());
+        const JsonFacts facts = look_at_json(content);
         if (!facts.named && name.starts_with("deposit_data")) return {Kind::kUnrelated};
-        return {Kind::kJson, facts, facts.named && size <= kKeyFileBytesMax ? std::move(text).value() : std::string{}};
+        // A keystore that is not text is read again, and then gets its error.
+        return {Kind::kJson, facts, text && facts.named && size <= kKeyFileBytesMax ? std::move(content) : std::string{}};
     }
 
     void add_file(const fs::path& file, FileContent content, bool disabled) {

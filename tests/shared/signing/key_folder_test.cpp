@@ -174,6 +174,23 @@ TEST_F(KeyFolderTest, EmptyProposerConfig_IsAnError) {
     }
 }
 
+TEST_F(KeyFolderTest, UnrelatedFilesThatAreNotText_AreSkipped) {
+    write("a.json", test_keystore(1));
+    write("docker-compose.yml", "# f\xFCr alle\nvolumes:\n  - type: bind\n");
+    write("notes.json", "{\"note\": \"f\xFCr alle\"}");
+    write("deposit_data-1.json", std::string(64, '\0'));
+    write("export.json", std::string{R"({"metadata":{"interchange_format_version":"5"},"data":[]})"} + '\0');
+    const Result<KeyFolder> found = read_key_folder({folder_, {}, {}, {}});
+    ASSERT_TRUE(found) << found.error().message;
+    EXPECT_EQ(found.value().keys.size(), 1U);
+}
+
+TEST_F(KeyFolderTest, SignerFileThatIsNotText_IsAnError) {
+    write("a.json", test_keystore(1));
+    write("key.yaml", "# f\xFCr alle\ntype: file-keystore\nkeystoreFile: a.json\n");
+    EXPECT_THAT(why_not(folder_), HasSubstr("key.yaml: the file is not UTF-8 text (line 1)"));
+}
+
 TEST_F(KeyFolderTest, SettingsInAnotherEncoding_AreNotSkipped) {
     write("a.json", test_keystore(1));
     write("fees.yaml", "# f\xFCr alle\ndefault_config:\n  fee_recipient: '" + std::string{kRecipient} + "'\n");
