@@ -38,30 +38,21 @@ std::optional<std::string> decode(std::string_view text, bool plus_is_space) {
     return result;
 }
 
-class CurlUrl {
-public:
-    explicit CurlUrl(const std::string& text)
-        : status_{handle_ ? curl_url_set(handle_.get(), CURLUPART_URL, text.c_str(), 0) : CURLUE_OUT_OF_MEMORY} {}
-
-    [[nodiscard]] CURLUcode status() const { return status_; }
-    [[nodiscard]] std::optional<std::uint16_t> port() const {
-        char* digits = nullptr;
-        if (status_ != CURLUE_OK || curl_url_get(handle_.get(), CURLUPART_PORT, &digits, 0) != CURLUE_OK) return std::nullopt;
-        const std::unique_ptr<char, decltype(&curl_free)> owner{digits, curl_free};
-        return static_cast<std::uint16_t>(std::stoul(digits));
-    }
-
-private:
-    std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> handle_{curl_url(), curl_url_cleanup};
-    CURLUcode status_;
-};
-
 bool names_port(std::string_view host_and_port) {
     return host_and_port.find(':') != kNone.npos && !host_and_port.ends_with(']');
 }
 
+// Nothing if it is missing or invalid. The host is left out, because libcurl reports no port beside a host that it rejects.
 std::optional<std::uint16_t> port_in(std::string_view host_and_port) {
-    return CurlUrl{std::string{"http://"}.append(host_and_port)}.port();
+    if (!names_port(host_and_port)) return std::nullopt;
+    const std::string text = "http://host" + std::string{host_and_port.substr(host_and_port.rfind(':'))};
+    const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> url{curl_url(), curl_url_cleanup};
+    char* digits = nullptr;
+    if (!url || curl_url_set(url.get(), CURLUPART_URL, text.c_str(), 0) != CURLUE_OK ||
+        curl_url_get(url.get(), CURLUPART_PORT, &digits, 0) != CURLUE_OK)
+        return std::nullopt;
+    const std::unique_ptr<char, decltype(&curl_free)> owner{digits, curl_free};
+    return static_cast<std::uint16_t>(std::stoul(digits));
 }
 
 bool has_place_in_url(char c) { return c > ' ' && c != 0x7f && c != '"' && c != '<' && c != '>' && c != '\\'; }
@@ -128,14 +119,11 @@ Result<void> check_url(std::string_view text) {
         return no("it contains a space or another character that must be escaped");
     const Url url{text};
     if (!url.is_http_or_https()) return no("it must begin with http:// or https://");
-    if (url.credentials().find_first_of("/?#@") + 1 < url.credentials().size())
+    if (url.credentials().find_first_of("/?#") != kNone.npos)
         return no("its user name or password contains a character that must be escaped");
-    // libcurl would take the host from the path of "http:///path", and accepts a colon without a port.
     if (url.host_and_port().empty() || url.host_and_port().starts_with(':')) return no("it has no host");
-    const CURLUcode status = CurlUrl{std::string{text}}.status();
-    if (status == CURLUE_BAD_PORT_NUMBER || url.host_and_port().ends_with(':'))
-        return no("its port is not a number up to 65535");
-    if (status != CURLUE_OK) return no(curl_url_strerror(status));
+    if (url.has_port() && !port_in(url.host_and_port())) return no("its port is not a number up to 65535");
+    // libcurl judges the host at each request. Stored settings may have one that it rejects, and that must not stop a start.
     return success();
 }
 

@@ -65,12 +65,12 @@ TEST(Url, Parts_AreReturnedAsWritten) {
     EXPECT_FALSE(Url{"node:5052"}.has_scheme());
 }
 
-TEST(Url, Check_RefusesWhatLibcurlCannotRequest) {
-    for (const char* url : {"http://user:sec@ret@node", "http://[::1", "http://[node]", "http://no{de}"}) {
-        const auto checked = check_url(url);
-        ASSERT_FALSE(checked.has_value()) << url;
-        EXPECT_EQ(checked.error().message.find("sec@"), std::string::npos);
+TEST(Url, Check_AcceptsWhatEarlierReleasesStored) {
+    for (const char* url : {"http://me@example.org:secret@127.0.0.1:9", "http://${BUILDER_HOST}:9", "http://[node]"}) {
+        EXPECT_TRUE(check_url(url).has_value()) << url;
+        EXPECT_EQ(redact(url).find("secret"), std::string::npos);
     }
+    EXPECT_EQ(port_of("http://${BUILDER_HOST}:9"), 9);
 }
 
 TEST(Url, Redact_AUrlInTheQueryIsNotTheScheme) { EXPECT_EQ(redact("user:secret@node/?next=http://other"), "node/..."); }
