@@ -15,9 +15,9 @@ namespace {
 
 constexpr const char* kDvNodeProgram = "holdfast-dv-node";
 
-// Empty if no option came from a file.
+// Empty without --config.
 std::string config_file_of(const Settings& settings) {
-    const auto found = std::ranges::find_if(settings.option_sources, [](const auto& source) { return !source.second.empty(); });
+    const auto found = settings.option_sources.find("config");
     return found == settings.option_sources.end() ? std::string{} : found->second;
 }
 
@@ -37,9 +37,8 @@ bool has_config_pipe(const Settings& settings) {
     return !file.empty() && !std::filesystem::is_regular_file(file, error);
 }
 
-Result<int> become_dv_node(const Settings& settings, std::vector<std::string> arguments, OptionValues given) {
+Result<int> become_dv_node(const Settings& settings, std::vector<std::string> arguments, const OptionValues& given) {
     if (has_config_pipe(settings)) {
-        std::erase_if(given, [&settings](const auto& option) { return settings.option_sources.at(option.first).empty(); });
         HOLDFAST_TRY(const std::string copy, write_memory_file(render_options(given)));
         const std::string pipe = config_file_of(settings);
         std::ranges::replace(arguments, pipe, copy);

@@ -9,10 +9,12 @@
 
 namespace holdfast::instance {
 
-// Whether options came from a configuration file that cannot be read a second time.
+// Whether --config names a file that cannot be read a second time.
 [[nodiscard]] bool has_config_pipe(const Settings& settings);
 
-// `arguments`: without the program's name. `given`: the values that were parsed from them. Returns as Environment::exec().
-[[nodiscard]] Result<int> become_dv_node(const Settings& settings, std::vector<std::string> arguments, OptionValues given);
+// `arguments`: without the program's name. `given`: the parsed values that a configuration file may have.
+// Returns as Environment::exec().
+[[nodiscard]] Result<int> become_dv_node(const Settings& settings, std::vector<std::string> arguments,
+                                         const OptionValues& given);
 
 }  // namespace holdfast::instance

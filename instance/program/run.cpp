@@ -75,6 +75,9 @@ int run_main(int argc, char** argv, Part part, const RoleMaker& make_role) {
     // That program would not see the mistakes in a configuration that came through a pipe.
     const bool is_final = std::holds_alternative<Problems>(outcome) && has_config_pipe(settings);
     if (settings.has_dv_options() && !is_final) {
+        for (const OptionInfo& option : options.options()) {
+            if (!option.in_file) given.erase(option.name);
+        }
         const Result<int> code = become_dv_node(settings, arguments, given);
         if (code) return code.value();
         complain(settings, {code.error().message});

@@ -177,6 +177,7 @@ void OptionReader::read_variables() {
 void OptionReader::read_file() {
     resolve_aliases();
     if (file_.empty()) return;
+    if (set_.sources_ != nullptr) set_.sources_->insert_or_assign("config", file_);
     const auto content = read_text_file(file_, kFileBytesMax);
     if (content) {
         read_document(file_, content.value());

@@ -57,9 +57,18 @@ class DvNodeProgram(unittest.TestCase):
         self.assertIn(NO_FOLDER, from_file[1])
         self.assertEqual(from_file, run(program("holdfast-primary"), "--config", "/dev/stdin", stdin=config))
         self.assertEqual(from_file, run(program("holdfast-primary"), "--config=/dev/stdin", stdin=config))
-        code, text = run(program("holdfast-primary"), "--config", "/dev/stdin", stdin=config + 'fee-recipent = "0x"\n')
-        self.assertEqual(2, code)
-        self.assertIn("'fee-recipent' is not a configuration key", text)
+        former_key = config.replace("dv-node-dir", "cluster-node")
+        self.assertEqual(from_file, run(program("holdfast-primary"), "--check", "--config", "/dev/stdin", stdin=former_key))
+
+    def test_a_mistake_in_a_piped_configuration_is_reported(self):
+        flags = ["--dv-node-dir=/missing/node0", "--cluster=/missing/cluster.toml", "--beacon-nodes=http://127.0.0.1:1"]
+        for config, message in (('fee-recipent = "0x"\n', "'fee-recipent' is not a configuration key"),
+                                ("graffiti = hello\n", "/dev/stdin is not valid TOML"),
+                                ("# nothing\n", NO_FOLDER)):
+            with self.subTest(config):
+                code, text = run(program("holdfast-primary"), *flags, "--config", "/dev/stdin", stdin=config)
+                self.assertEqual(2, code)
+                self.assertIn(message, text)
 
     def test_a_pipe_of_settings_is_read_once(self):
         _, text = run(program("holdfast-primary"), "--distributed", "--proposer-settings", "/dev/stdin",
