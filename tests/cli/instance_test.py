@@ -86,7 +86,7 @@ class Status(InstanceTest):
         self.fake()
         said = self.holdfast("status", "--verbose")
         self.assertRegex(said, r"slot 97, epoch 3\n")
-        self.assertRegex(said, r"primary +primary +on duty +YES +yes +yes .* 0\.1\.0 +responded in ")
+        self.assertRegex(said, r"primary +primary +on duty +YES +yes +yes .* 0\.5\.0 +responded in ")
         self.assertRegex(said, r"primary: active since [0-9: -]+: nobody else is on duty\n")
         self.assertRegex(said, r"p4 +yes +voting +3 primary +0\.8 ms")
         self.assertIn("4 of 4 available, 3 needed\n", said)

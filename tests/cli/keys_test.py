@@ -8,7 +8,7 @@ import socket
 import unittest
 
 from harness.cluster import program
-from harness.processes import Run, wait_until
+from harness.processes import Run, run_program, wait_until
 from tool import Cluster, holdfast, interchange, marks_of, write_json
 
 FEE_RECIPIENT = "0x8943545177806ed17b9f23f0a21ee5948ecaa776"
@@ -125,9 +125,9 @@ class Import(KeysTest):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()
         with open(os.path.join(self.folder, "deposit_data-1.json"), "w", encoding="utf-8") as file:
             file.write('[{"network_name": "mainnet"')
-        output = holdfast("keys", "import", "--from", self.folder, "--to", self.path("imported"), "--dry-run",
-                          "--slashing-protection-file", "none", "--cluster", cluster.file("admin"))
-        self.assertRegex(output, r"may be for another network: \S+deposit_data-1\.json")
+        done = run_program([program("holdfast"), "keys", "import", "--from", self.folder, "--to", self.path("imported"), "--dry-run",
+                            "--slashing-protection-file", "none", "--cluster", cluster.file("admin")], 120)
+        self.assertRegex(done.stderr, r"may be for another network: \S+deposit_data-1\.json")
 
 
 class List(KeysTest):

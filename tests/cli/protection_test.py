@@ -409,7 +409,7 @@ class Resume(ProtectionTest):
         said = self.home.protection("resume", "--not-restored", code=PARTLY)
         self.assertIn("A false statement can get validators slashed", said)
         self.assertRegex(said, r"p1 +yes +waiting period shortened or ended\np2 +yes +nothing to shorten")
-        self.assertRegex(said, r"p4 +NO +its version does not support resume")
+        self.assertRegex(said, r"p4 +NO +HTTP status 404")
 
     def test_named_members_only(self):
         self.assertTrue(json.loads(self.home.protection("resume", "p2", "--not-restored", "--json"))["complete"])

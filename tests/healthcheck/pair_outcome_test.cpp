@@ -306,8 +306,10 @@ TEST_F(PairOutcomeTest, ConflictEndsWhenThePrimarysBranchHasNoBlockForTwoEpochs)
     pass_slots(63);
     EXPECT_FALSE(check_named("pair_chain").ok);
     EXPECT_EQ(moves, 0);
-    pass_slots(4);
+    pass_slots(3);
     EXPECT_TRUE(check_named("pair_chain").ok);
+    primary_branch_chosen = false;  // a primary forgets the choice when the split ends
+    pass_slots(1);
     EXPECT_TRUE(rules.on_duty());
 }
 

@@ -258,11 +258,11 @@ TEST_F(PeerTest, APauseEndsThereWhenItEndsHere) {
     const Result<std::string> done = command(Command::kPause);
     ASSERT_TRUE(done);
     EXPECT_THAT(done.value(), HasSubstr(" UTC, or holdfast resume; also applied on the primary"));
-    EXPECT_EQ(primary.count(R"(POST /v1/commands {"command":"pause","seconds":7200})"), 1U);
+    EXPECT_EQ(primary.count(R"(POST /v1/commands {"command":"pause","pause_version":"0.1","seconds":7200})"), 1U);
     time.advance(std::chrono::hours{1});
     tasks.spawn("the primary was restarted", commands.tell_primary(Command::kPause));
     time.advance({});
-    EXPECT_EQ(primary.count(R"(POST /v1/commands {"command":"pause","seconds":3600})"), 1U);
+    EXPECT_EQ(primary.count(R"(POST /v1/commands {"command":"pause","pause_version":"0.1","seconds":3600})"), 1U);
 }
 
 TEST_F(PeerTest, ByForceNobodyElseIsAsked) {
