@@ -5,6 +5,8 @@ import subprocess
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+# Removed from our programs. The changelog has to name them.
+REMOVED = {"makes"}
 # Flags of other programs that the manual mentions.
 FOREIGN = {
     "reuse-password", "builder-bid-compare-factor", "builder-endpoint", "builder-proposals", "builder-url", "builder.urls",
@@ -83,7 +85,7 @@ class Pages(unittest.TestCase):
         for page in PAGES:
             with self.subTest(page=page.name):
                 named = set(re.findall(r"(?<![\w-])--([A-Za-z][\w.-]*\w)", page.read_text()))
-                self.assertEqual(set(), named - known)
+                self.assertEqual(set(), named - known - (REMOVED if page.name == "CHANGELOG.md" else set()))
 
     def test_page_paths_exist(self):
         self.assertEqual([], [f"{file.relative_to(ROOT)}: {path}" for file in tracked()
