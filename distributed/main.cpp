@@ -22,7 +22,10 @@ namespace {
 
 constexpr const char* kProgramName = "holdfast-dv-node";
 constexpr const char* kHowToStart =
-    "Do not start this program directly. Run holdfast-primary or holdfast-secondary with --dv-node-dir or --distributed.\n";
+    "holdfast-primary and holdfast-secondary start this program in their place if they get --dv-node-dir or --distributed.\n"
+    "On its own, it only prints its version or this help.\n\n"
+    "Example:\n"
+    "  holdfast-dv-node --version\n";
 
 int run_node(const std::vector<std::string>& arguments, instance::Part part, const instance::RoleMaker& make_role) {
     instance::Settings settings{part};
