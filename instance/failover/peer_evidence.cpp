@@ -15,7 +15,7 @@ constexpr Duration kEvidenceFollowUp = std::chrono::milliseconds{200};
 
 }  // namespace
 
-Result<std::string> PeerEvidence::respond(std::string_view request) {
+Result<std::string> PeerEvidence::respond(std::string_view request) const {
     validator::EvidenceWatch* evidence = connections_.engine != nullptr ? connections_.engine->evidence() : nullptr;
     if (evidence == nullptr) return failure(ErrorCode::kUnavailable, "starting: the beacon nodes are not connected yet");
     HOLDFAST_TRY(const validator::EvidenceMessage message, validator::parse_evidence_message(request));

@@ -21,7 +21,7 @@ public:
         : clock_{clock}, http_{http}, connections_{connections} {}
 
     // Primary only: the response to the secondary's request. kMalformed, or kUnavailable while the instance starts.
-    [[nodiscard]] Result<std::string> respond(std::string_view request);
+    [[nodiscard]] Result<std::string> respond(std::string_view request) const;
 
     // Secondary only, once the engine has started. run() ends by cancellation.
     void on_primary(const healthcheck::HealthDocument& health);

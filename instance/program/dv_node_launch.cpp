@@ -45,7 +45,7 @@ Result<int> become_dv_node(const Settings& settings, std::vector<std::string> ar
         std::ranges::replace(arguments, "--config=" + pipe, "--config=" + copy);
     }
     arguments.insert(arguments.begin(), "holdfast-" + std::string{to_string(settings.part)});
-    const Result<int> code = current_environment().exec(kDvNodeProgram, std::move(arguments));
+    Result<int> code = current_environment().exec(kDvNodeProgram, std::move(arguments));
     if (code) return code;
     return failure(ErrorCode::kIo, code.error().message +
                                        ". The options of distributed validators need this program; install it from the same "
