@@ -54,7 +54,7 @@ def invocations(script: str) -> Iterator[list[str]]:
             elif not token.startswith("#"):
                 simple_commands[-1].append(token)
         for words in map(unwrap, simple_commands):
-            if words and (program := re.fullmatch(r"(?:\S*bin/|\./)?(holdfast(?:-[a-z]+)?)", words[0])):
+            if words and (program := re.fullmatch(r"(?:\S*bin/|\./)?(holdfast(?:-[a-z]+)*)", words[0])):
                 yield [program[1], *words[1:]]
 
 
