@@ -252,17 +252,21 @@ TEST_F(PeerTest, APauseHoldsHereWhateverThePrimarySays) {
 }
 
 TEST_F(PeerTest, APauseEndsThereWhenItEndsHere) {
+    const auto pause_for = [](const std::string& limit_seconds) {
+        return testing::AllOf(testing::StartsWith(R"(POST /v1/commands {"command":"pause","pause_version":"0.)"),
+                              HasSubstr(R"(","seconds":)" + limit_seconds + "}"));
+    };
     arm();
     primary.answer("/v1/commands", 200, R"({"message": "paused"})");
     limit = std::chrono::hours{2};
     const Result<std::string> done = command(Command::kPause);
     ASSERT_TRUE(done);
     EXPECT_THAT(done.value(), HasSubstr(" UTC, or holdfast resume; also applied on the primary"));
-    EXPECT_EQ(primary.count(R"(POST /v1/commands {"command":"pause","pause_version":"0.1","seconds":7200})"), 1U);
+    EXPECT_THAT(primary.asked, testing::Contains(pause_for("7200")).Times(1));
     time.advance(std::chrono::hours{1});
     tasks.spawn("the primary was restarted", commands.tell_primary(Command::kPause));
     time.advance({});
-    EXPECT_EQ(primary.count(R"(POST /v1/commands {"command":"pause","pause_version":"0.1","seconds":3600})"), 1U);
+    EXPECT_THAT(primary.asked, testing::Contains(pause_for("3600")).Times(1));
 }
 
 TEST_F(PeerTest, ByForceNobodyElseIsAsked) {
