@@ -89,6 +89,7 @@ public:
     // parse() adds each valid value that was given to `given`, before the checks run.
     void record_in(OptionValues& given) { given_ = &given; }
     // For each option that is given: the configuration file that it comes from, or empty for a flag or variable.
+    // "config" has the file that was read.
     using Sources = std::map<std::string, std::string>;
     void record_sources_in(Sources& sources) { sources_ = &sources; }
 

@@ -1,4 +1,4 @@
-// URLs (RFC 3986): their parts, their validation by libcurl, and their redaction.
+// URLs (RFC 3986): their parts, their validation, and their redaction.
 #pragma once
 
 #include <cstdint>
