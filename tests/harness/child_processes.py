@@ -63,7 +63,7 @@ class ChildProcesses:
 
     def attach(self, simulated: Simulation) -> None:
         self._simulation = simulated
-        simulated.repeat(self._poll, _POLL_SECONDS)
+        simulated.repeat(self._poll)
 
     def close(self) -> None:
         """Call it while the host still runs."""
@@ -97,13 +97,15 @@ class ChildProcesses:
             return {int(pid) for task in os.listdir(tasks) for pid in _read(f"{tasks}/{task}/children").split()}
         return set()
 
-    def _poll(self) -> None:
+    def _poll(self) -> float:
+        """Returns the time until the next poll, which tests lengthen while days pass."""
         for pid, child in list(self.running.items()):
             self._follow(pid, child)
         for pid in sorted(self._pids() - self._seen):
             self._seen.add(pid)
             if _wait_for_state(pid, "TZ") == "T":
                 self._start(pid)
+        return _POLL_SECONDS
 
     def _start(self, pid: int) -> None:
         argv = _read(f"/proc/{pid}/cmdline").split("\0")[1:-1]

@@ -145,12 +145,13 @@ class Simulation:
         self._tasks.append(task)
         threading.Thread(target=run, daemon=True).start()
 
-    def repeat(self, function: Callable[[], None], seconds: float) -> None:
-        """Like a task that calls the function and waits in a loop, but without the cost of a thread. The function must not wait."""
+    def repeat(self, function: Callable[[], float]) -> None:
+        """Like a task with a loop, but without the cost of a thread. The function must not wait; it returns the seconds until its
+        next call."""
         task = _Task(done=lambda: False, until=self._now)
 
         def step() -> None:
-            function()
+            seconds = function()
             task.until = self._now + round(seconds * 1e9)
             self._tasks.append(task)
 
