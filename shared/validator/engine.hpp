@@ -20,6 +20,7 @@
 #include "shared/base/notifier.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
+#include "shared/duties/duty_result.hpp"
 #include "shared/duties/gate.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/validator/clock/slot_sequencer.hpp"
@@ -63,6 +64,8 @@ struct EngineHooks {
     duties::AttestationDuty::Observer on_report;
     // The same of all duties but attestations.
     duties::DutyObserver on_duty;
+    // The final result of every duty that was due, also on standby.
+    duties::OutcomeObserver on_outcome;
     // Every event of every node; of a head event how far into its slot it came.
     std::function<void(const beacon::NodeEventAt&, const std::optional<Duration>& into_slot)> on_event;
     // What became of a slot's attestations and block.
