@@ -14,6 +14,7 @@
 
 #include "shared/base/environment.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/log_fields.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/log_lines.hpp"
 #include "shared/base/output.hpp"
@@ -62,13 +63,25 @@ void write_line(LogLevel level, const std::string& text) {
     std::fwrite(line.data(), 1, line.size(), stderr);
 }
 
-void write_json_line(LogLevel level, std::string_view program, std::string_view message) {
+void write_field(JsonWriter& json, const LogField& field) {
+    if (const auto* number = std::get_if<std::uint64_t>(&field.value)) {
+        json.count(field.name, *number);
+    } else if (const auto* text = std::get_if<std::string>(&field.value)) {
+        json.member(field.name, abridged(*text));
+    } else {
+        json.list(field.name, std::get<std::vector<std::uint64_t>>(field.value), [&](std::uint64_t each) { json.count(each); });
+    }
+}
+
+void write_json_line(LogLevel level, std::string_view program, std::string_view message,
+                     std::span<const LogField> fields = {}) {
     JsonWriter json;
     json.object([&] {
         json.member("time", current_environment().now());
         json.member("level", level_name(level));
         json.member("program", program);
         json.member("msg", message);
+        for (const LogField& field : fields) write_field(json, field);
     });
     write_line(level, json_without_controls(json.take_line()));
 }
@@ -108,14 +121,16 @@ void init_logging(LogLevel level) { current_environment().log_level() = level; }
 
 bool log_enabled(LogLevel level) { return level >= current_environment().log_level(); }
 
-void log_line(LogLevel level, const std::string& text) {
+void log_line(LogLevel level, const std::string& text) { log_with_fields(level, text, {}); }
+
+void log_with_fields(LogLevel level, std::string_view message, std::span<const LogField> fields) {
     if (!log_enabled(level)) return;
     // Much of what is told comes from files and programs of others: none of it can make a line of its own, or move a cursor.
-    std::string line = abridged(text);
+    std::string line = abridged(message);
     std::ranges::replace_if(
         line, [](unsigned char c) { return c < 0x20 || c == 0x7F; }, ' ');
     line = without_controls(line);
-    if (log_format() == LogFormat::kJson) return write_json_line(level, program_invocation_short_name, line);
+    if (log_format() == LogFormat::kJson) return write_json_line(level, program_invocation_short_name, line, fields);
     write_line(level, (in_journal() ? "" : time_and_level(level)) + line + "\n");
 }
 
