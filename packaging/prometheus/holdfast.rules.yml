@@ -2,166 +2,6 @@
 # Required job names: "holdfast" for the primary and the secondary, "holdfast-protector" and "holdfast-signer".
 # With several pairs, or a pair and signers, give the targets of each deployment a common "pair" label.
 groups:
-  - name: holdfast-problems
-    interval: 15s
-    rules:
-      # The root causes that the instances report, once for each pair. Those of a failed start are kept until the next attempt.
-      # An instance that is cut off from the other machines cannot know that duties continue, so it is ignored while the other
-      # one has a quorum.
-      - record: holdfast:problem
-        expr: |
-          max by (pair, alert, code, severity, machine, subject, check) (
-            (holdfast_problem{alert!=""}
-             or max_over_time(holdfast_problem{alert!=""}[40s]) unless on (pair, instance) ha_state{state="starting"} == 0)
-            unless on (pair, instance) (holdfast_problem{code="isolated"} and on (pair) holdfast_check_good{check="protectors"} == 1))
-
-      # The instances have already waited for each problem's delay. `for` only skips the codes that appear during a recovery.
-      # These alerts are always critical.
-      - alert: HoldfastNobodyOnDuty
-        expr: holdfast:problem{alert="HoldfastNobodyOnDuty"}
-        for: 30s
-        labels: {severity: critical}
-        annotations:
-          summary: "No instance is on duty: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: &see_status "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
-          runbook: "operate/alerts.md#holdfastnobodyonduty"
-      - alert: HoldfastNoQuorum
-        expr: holdfast:problem{alert="HoldfastNoQuorum"}
-        for: 30s
-        labels: {severity: critical}
-        annotations:
-          summary: "Too few protectors are available: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastnoquorum"
-      - alert: HoldfastNoBeaconNodes
-        expr: holdfast:problem{alert="HoldfastNoBeaconNodes"}
-        for: 30s
-        labels: {severity: critical}
-        annotations:
-          summary: "Too few beacon nodes are usable: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastnobeaconnodes"
-      - alert: HoldfastCannotSign
-        expr: holdfast:problem{alert="HoldfastCannotSign"}
-        for: 30s
-        labels: {severity: critical}
-        annotations:
-          summary: "Some or all validators cannot sign: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastcannotsign"
-      - alert: HoldfastSigningStopped
-        expr: holdfast:problem{alert="HoldfastSigningStopped"}
-        for: 30s
-        labels: {severity: critical}
-        annotations:
-          summary: "Signing or failover has stopped: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastsigningstopped"
-      - alert: HoldfastChainSplit
-        expr: holdfast:problem{alert="HoldfastChainSplit"}
-        labels: {severity: critical}
-        annotations:
-          summary: "A chain split needs your decision: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: "Do not resync or restart the node that looks stuck: it may be the correct one. Run `holdfast status`, which names both sides' beacon nodes and says how to decide."
-          runbook: "operate/alerts.md#holdfastchainsplit"
-      - alert: HoldfastAttestationsLost
-        expr: holdfast:problem{alert="HoldfastAttestationsLost"}
-        for: 30s
-        labels: {severity: critical}
-        annotations:
-          summary: "Attestations or sync committee messages are being lost: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastattestationslost"
-      - alert: HoldfastDistributedCannotSign
-        expr: holdfast:problem{alert="HoldfastDistributedCannotSign"}
-        for: 30s
-        labels: {severity: critical}
-        annotations:
-          summary: "The distributed validator cannot sign: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastdistributedcannotsign"
-      - alert: HoldfastValidatorSlashed
-        expr: holdfast:problem{alert="HoldfastValidatorSlashed"}
-        labels: {severity: critical}
-        annotations:
-          summary: "A validator has been slashed."
-          description: "Another client may be using the keys. Find and stop it before you restart anything."
-          runbook: "operate/alerts.md#holdfastvalidatorslashed"
-
-      # These are warnings, unless the problem is critical, such as a certificate that expires within a week.
-      - alert: HoldfastSecondaryOnDuty
-        expr: holdfast:problem{alert="HoldfastSecondaryOnDuty"}
-        for: 30s
-        labels: {severity: "{{ $labels.severity }}"}
-        annotations:
-          summary: "The secondary is on duty, and the primary cannot take over: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastsecondaryonduty"
-      - alert: HoldfastNoRelief
-        expr: holdfast:problem{alert="HoldfastNoRelief"}
-        for: 30s
-        labels: {severity: "{{ $labels.severity }}"}
-        annotations:
-          summary: "The primary is on duty, and the secondary cannot take over: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastnorelief"
-      - alert: HoldfastPrimaryNotSeen
-        expr: holdfast:problem{alert="HoldfastPrimaryNotSeen"}
-        for: 30s
-        labels: {severity: "{{ $labels.severity }}"}
-        annotations:
-          summary: "The secondary cannot connect to the primary: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastprimarynotseen"
-      - alert: HoldfastQuorumAtMinimum
-        expr: holdfast:problem{alert="HoldfastQuorumAtMinimum"}
-        for: 30s
-        labels: {severity: "{{ $labels.severity }}"}
-        annotations:
-          summary: "There is no spare protector: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastquorumatminimum"
-      - alert: HoldfastProtectorDown
-        expr: holdfast:problem{alert="HoldfastProtectorDown"}
-        for: 30s
-        labels: {severity: "{{ $labels.severity }}", member: "{{ $labels.subject }}"}
-        annotations:
-          summary: "A protector is unavailable, but another one may still fail: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastprotectordown"
-      - alert: HoldfastBeaconNodeUnfit
-        expr: holdfast:problem{alert="HoldfastBeaconNodeUnfit"}
-        for: 30s
-        labels: {severity: "{{ $labels.severity }}", host: '{{ reReplaceAll "^.*://|/.*$" "" $labels.subject }}'}
-        annotations:
-          summary: "A spare beacon node is not in use: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastbeaconnodeunfit"
-      - alert: HoldfastDistributedNodeDown
-        expr: holdfast:problem{alert="HoldfastDistributedNodeDown"}
-        for: 30s
-        labels: {severity: "{{ $labels.severity }}", node: "{{ $labels.subject }}"}
-        annotations:
-          summary: "A node of the distributed validator cannot sign: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastdistributednodedown"
-      - alert: HoldfastCertificateEnding
-        expr: holdfast:problem{alert="HoldfastCertificateEnding"}
-        for: 30s
-        labels: {severity: "{{ $labels.severity }}"}
-        annotations:
-          summary: "A certificate must be renewed: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastcertificateending"
-      - alert: HoldfastCheckBad
-        expr: holdfast:problem{alert="HoldfastCheckBad"}
-        for: 30s
-        labels: {severity: "{{ $labels.severity }}"}
-        annotations:
-          summary: "Holdfast reports a problem: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: *see_status
-          runbook: "operate/alerts.md#holdfastcheckbad"
-
   # What no instance can report. Where an alert has a second rule here, the label `code` tells the two apart.
   - name: holdfast-states
     interval: 15s
@@ -369,3 +209,198 @@ groups:
           summary: "{{ $value }} active validators are suspended and sign nothing."
           description: "Run `holdfast status` and read the `doppelganger` and `slashing` checks."
           runbook: "operate/alerts.md#holdfastvalidatorsheldback"
+
+  - name: holdfast-problems
+    interval: 15s
+    rules:
+      # The root causes that the instances report, once for each pair. Those of a failed start are kept until the next attempt.
+      # An instance that is cut off from the other machines cannot know that duties continue, so it is ignored while the other
+      # one has a quorum.
+      - record: holdfast:problem
+        expr: |
+          max by (pair, alert, code, severity, machine, subject, check) (
+            (holdfast_problem{alert!=""}
+             or max_over_time(holdfast_problem{alert!=""}[40s]) unless on (pair, instance) ha_state{state="starting"} == 0)
+            unless on (pair, instance) (holdfast_problem{code="isolated"} and on (pair) holdfast_check_good{check="protectors"} == 1))
+
+      # The instances have already waited for each problem's delay. `for` only skips the codes that appear during a recovery.
+      # scripts/docs generates everything below this line from the table of problems.
+
+      - alert: HoldfastAttestationsLost
+        expr: holdfast:problem{alert="HoldfastAttestationsLost"}
+        for: 30s
+        labels: {"severity": "critical"}
+        annotations:
+          summary: >-
+            {{ if eq $labels.code "no_recent_block" }}Duties may have stopped{{ else if eq $labels.code "clock_wrong" "node_behind" "blocks_late" "not_included" "duties_failing" "attestations_failing" "sync_messages_failing" "recurring_losses" }}Some duties are being lost{{ else }}Holdfast reports a problem{{ end }}:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastattestationslost"
+      - alert: HoldfastBeaconNodeUnfit
+        expr: holdfast:problem{alert="HoldfastBeaconNodeUnfit"}
+        for: 30s
+        labels: {"severity": "{{ $labels.severity }}", "host": "{{ reReplaceAll \"^.*://|/.*$\" \"\" $labels.subject }}"}
+        annotations:
+          summary: >-
+            A spare beacon node is not in use:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastbeaconnodeunfit"
+      - alert: HoldfastCannotSign
+        expr: holdfast:problem{alert="HoldfastCannotSign"}
+        for: 30s
+        labels: {"severity": "critical"}
+        annotations:
+          summary: >-
+            {{ if eq $labels.code "keys_removed" "stalled" "no_keys" "signer_down" "fork_unsupported" "duties_unknown" }}Duties have stopped{{ else if eq $labels.code "signer_lacks_keys" "fewer_keys" }}Some duties are being lost{{ else }}Holdfast reports a problem{{ end }}:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastcannotsign"
+      - alert: HoldfastCertificateEnding
+        expr: holdfast:problem{alert="HoldfastCertificateEnding"}
+        for: 30s
+        labels: {"severity": "{{ $labels.severity }}"}
+        annotations:
+          summary: >-
+            Signing stops unless a certificate is renewed:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastcertificateending"
+      - alert: HoldfastChainSplit
+        expr: holdfast:problem{alert="HoldfastChainSplit"}
+        labels: {"severity": "critical"}
+        annotations:
+          summary: >-
+            A chain split needs your decision:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Do not resync or restart the node that looks stuck: it may be the correct one. Run `holdfast status`, which names both sides' beacon nodes and says how to decide."
+          runbook: "operate/alerts.md#holdfastchainsplit"
+      - alert: HoldfastCheckBad
+        expr: holdfast:problem{alert="HoldfastCheckBad"}
+        for: 30s
+        labels: {"severity": "{{ $labels.severity }}"}
+        annotations:
+          summary: >-
+            {{ if eq $labels.code "some_duties_unknown" }}Duties may have stopped{{ else if eq $labels.code "proposals_failing" }}Some duties are being lost{{ else if eq $labels.code "growth_unfinished" "paused" "pause_differs" }}One more fault could stop the duties{{ else }}Holdfast reports a problem{{ end }}:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastcheckbad"
+      - alert: HoldfastDistributedCannotSign
+        expr: holdfast:problem{alert="HoldfastDistributedCannotSign"}
+        for: 30s
+        labels: {"severity": "critical"}
+        annotations:
+          summary: >-
+            {{ if eq $labels.code "too_few_dv_peers" }}Duties have stopped{{ else }}Holdfast reports a problem{{ end }}:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastdistributedcannotsign"
+      - alert: HoldfastDistributedNodeDown
+        expr: holdfast:problem{alert="HoldfastDistributedNodeDown"}
+        for: 30s
+        labels: {"severity": "{{ $labels.severity }}", "node": "{{ $labels.subject }}"}
+        annotations:
+          summary: >-
+            A node of the distributed validator cannot sign:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastdistributednodedown"
+      - alert: HoldfastNoBeaconNodes
+        expr: holdfast:problem{alert="HoldfastNoBeaconNodes"}
+        for: 30s
+        labels: {"severity": "critical"}
+        annotations:
+          summary: >-
+            {{ if eq $labels.code "too_few_nodes" "node_down" "execution_offline" "node_syncing" "node_without_peers" "node_on_other_network" "node_errors" }}Duties have stopped{{ else }}Holdfast reports a problem{{ end }}:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastnobeaconnodes"
+      - alert: HoldfastNoQuorum
+        expr: holdfast:problem{alert="HoldfastNoQuorum"}
+        for: 30s
+        labels: {"severity": "critical"}
+        annotations:
+          summary: >-
+            {{ if eq $labels.code "no_quorum" }}Duties have stopped{{ else if eq $labels.code "isolated" }}Duties may have stopped{{ else if eq $labels.code "no_quorum_for_blocks" }}Some duties are being lost{{ else }}Holdfast reports a problem{{ end }}:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastnoquorum"
+      - alert: HoldfastNoRelief
+        expr: holdfast:problem{alert="HoldfastNoRelief"}
+        for: 30s
+        labels: {"severity": "{{ $labels.severity }}"}
+        annotations:
+          summary: >-
+            The primary is on duty, and the secondary cannot take over:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastnorelief"
+      - alert: HoldfastNobodyOnDuty
+        expr: holdfast:problem{alert="HoldfastNobodyOnDuty"}
+        for: 30s
+        labels: {"severity": "critical"}
+        annotations:
+          summary: >-
+            {{ if eq $labels.code "machine_down" "start_failed" "instance_down" "starting" "not_ready" }}Duties have stopped{{ else }}Holdfast reports a problem{{ end }}:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastnobodyonduty"
+      - alert: HoldfastPrimaryNotSeen
+        expr: holdfast:problem{alert="HoldfastPrimaryNotSeen"}
+        for: 30s
+        labels: {"severity": "{{ $labels.severity }}"}
+        annotations:
+          summary: >-
+            {{ if eq $labels.code "link_down" }}One more fault could stop the duties{{ else }}Holdfast reports a problem{{ end }}:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastprimarynotseen"
+      - alert: HoldfastProtectorDown
+        expr: holdfast:problem{alert="HoldfastProtectorDown"}
+        for: 30s
+        labels: {"severity": "{{ $labels.severity }}", "member": "{{ $labels.subject }}"}
+        annotations:
+          summary: >-
+            A protector is unavailable, but another one may still fail:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastprotectordown"
+      - alert: HoldfastQuorumAtMinimum
+        expr: holdfast:problem{alert="HoldfastQuorumAtMinimum"}
+        for: 30s
+        labels: {"severity": "{{ $labels.severity }}"}
+        annotations:
+          summary: >-
+            {{ if eq $labels.code "protector_down" "protector_link_down" "protector_unavailable" "protector_clock_wrong" "protector_would_refuse" "protector_waits" "no_spare_protector" }}One more fault could stop the duties{{ else }}Holdfast reports a problem{{ end }}:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastquorumatminimum"
+      - alert: HoldfastSecondaryOnDuty
+        expr: holdfast:problem{alert="HoldfastSecondaryOnDuty"}
+        for: 30s
+        labels: {"severity": "{{ $labels.severity }}"}
+        annotations:
+          summary: >-
+            The secondary is on duty, and the primary cannot take over:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastsecondaryonduty"
+      - alert: HoldfastSigningStopped
+        expr: holdfast:problem{alert="HoldfastSigningStopped"}
+        for: 30s
+        labels: {"severity": "critical"}
+        annotations:
+          summary: >-
+            {{ if eq $labels.code "pause_blocks_takeover" "checkpoint_dispute" }}Duties have stopped{{ else if eq $labels.code "slashing_reported" "slashing_denied" "halted" "locked_out" "refused" "refused_after_move" "second_signer_suspected" "long_absence" "missing_keys" }}Some duties are being lost{{ else if eq $labels.code "other_cluster" "unsupported_release" }}One more fault could stop the duties{{ else }}Holdfast reports a problem{{ end }}:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastsigningstopped"
+      - alert: HoldfastValidatorSlashed
+        expr: holdfast:problem{alert="HoldfastValidatorSlashed"}
+        labels: {"severity": "critical"}
+        annotations:
+          summary: >-
+            A validator has been slashed:
+            {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
+          description: "Another client may be using the keys. Find and stop it before you restart anything."
+          runbook: "operate/alerts.md#holdfastvalidatorslashed"

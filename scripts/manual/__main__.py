@@ -2,7 +2,7 @@
 import pathlib
 import sys
 
-from . import commands, metrics, stops
+from . import alerts, commands, metrics, stops
 from .pages import ROOT, GenerationError, regenerated
 from .site import build_site
 
@@ -15,8 +15,8 @@ def main(arguments: list[str]) -> int:
         bodies = {commands.PAGE: commands.render(commands.read_commands(pathlib.Path(arguments[0]).resolve())),
                   metrics.PAGE: metrics.render(metrics.read_metrics()),
                   stops.PAGE: stops.render()}
-        for page, body in bodies.items():
-            text = regenerated(page, body)
+        texts = {page: regenerated(page, body) for page, body in bodies.items()} | {alerts.RULES: alerts.render()}
+        for page, text in texts.items():
             if text != page.read_text(encoding="utf-8"):
                 page.write_text(text, encoding="utf-8")
                 print(f"updated {page.relative_to(ROOT)}", flush=True)

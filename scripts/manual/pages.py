@@ -12,12 +12,12 @@ class GenerationError(Exception):
     """A page cannot be generated. The message says where and what to do."""
 
 
-def regenerated(page: pathlib.Path, body: str) -> str:
+def regenerated(page: pathlib.Path, body: str, marker: str = MARKER) -> str:
     """The text of the page with `body` below its marker."""
-    introduction, marker, _ = page.read_text(encoding="utf-8").partition(MARKER)
-    if not marker:
-        raise GenerationError(f"{page}: add this line below the introduction: {MARKER}")
-    return f"{introduction}{MARKER}\n\n{body}\n"
+    introduction, found, _ = page.read_text(encoding="utf-8").partition(marker)
+    if not found:
+        raise GenerationError(f"{page}: add this line below the introduction: {marker}")
+    return f"{introduction}{marker}\n\n{body}\n"
 
 
 def escape(text: str) -> str:

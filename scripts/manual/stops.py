@@ -1,10 +1,10 @@
 """Generates the tables of operate/alerts.md. Those of checks and stops come from shared/health/checks.cpp.
 
-`python3 -m manual.stops` regenerates only that page, and needs no programs."""
+`python3 -m manual.stops` regenerates only that page and the alert rules, and needs no programs."""
 import dataclasses
 import sys
 
-from . import problems
+from . import alerts, problems
 from .metrics import arguments
 from .pages import ROOT, GenerationError, escape, regenerated, table
 from .problems import alert_link, read_rows, value_of
@@ -89,5 +89,6 @@ def render() -> str:
 if __name__ == "__main__":
     try:
         PAGE.write_text(regenerated(PAGE, render()), encoding="utf-8")
+        alerts.RULES.write_text(alerts.render(), encoding="utf-8")
     except GenerationError as error:
         sys.exit(str(error))

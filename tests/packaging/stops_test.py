@@ -9,12 +9,10 @@ from typing import Any
 
 import yaml
 from harness.alert_rules import PROMTOOL, RULES, run_promtool
-from manual import problems, stops
+from manual import alerts, problems, stops
 from manual.pages import GenerationError, regenerated
 
 CHECKS = [(check.name, check.impact) for check in stops.read_checks()]
-# alert_of() in problem_list.cpp chooses between these for a problem of the standby.
-STANDBY_ALERTS = {"HoldfastNoRelief", "HoldfastSecondaryOnDuty"}
 
 
 def alert_rules() -> list[dict[str, Any]]:
@@ -27,13 +25,17 @@ def critical_alerts() -> set[str]:
 
 
 def problem_alerts() -> set[str]:
-    return {problem.alert for problem in problems.read_problems() if problem.alert} | STANDBY_ALERTS
+    return {problem.alert for problem in problems.read_problems() if problem.alert} | set(alerts.STANDBY_ALERTS)
 
 
 class Table(unittest.TestCase):
     def test_the_page_is_current(self) -> None:
         self.assertTrue(stops.PAGE.read_text(encoding="utf-8") == regenerated(stops.PAGE, stops.render()),
                         "run scripts/docs")
+
+    def test_the_rules_are_current(self) -> None:
+        self.assertTrue(RULES.read_text(encoding="utf-8") == alerts.render(), "run scripts/docs")
+        self.assertLessEqual(set(alerts.ALERTS), problem_alerts())
 
     def test_every_stop_has_a_check_and_an_alert(self) -> None:
         # A check's first problem is what its failure means by default.

@@ -2,6 +2,20 @@
 rule_files: [../../../packaging/prometheus/holdfast.rules.yml]
 evaluation_interval: 1m
 tests:
+  - name: a summary gives the effect of the problem
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_problem{alert="HoldfastSigningStopped", code="halted", severity="critical"}', values: '1x3'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: HoldfastSigningStopped
+        exp_alerts:
+          - exp_labels: {severity: critical, code: halted, alert: HoldfastSigningStopped}
+            exp_annotations:
+              summary: "Some duties are being lost: halted."
+              description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+              runbook: "operate/alerts.md#holdfastsigningstopped"
+
   - name: a slashing fires immediately
     interval: 1m
     input_series:
@@ -12,7 +26,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, code: slashed, alert: HoldfastValidatorSlashed}
             exp_annotations:
-              summary: "A validator has been slashed."
+              summary: "A validator has been slashed: slashed."
               description: "Another client may be using the keys. Find and stop it before you restart anything."
               runbook: "operate/alerts.md#holdfastvalidatorslashed"
 
