@@ -7,12 +7,10 @@ import sys
 from . import alerts, problems
 from .metrics import arguments
 from .pages import ROOT, GenerationError, escape, regenerated, table
-from .problems import alert_link, read_rows, value_of
+from .problems import read_rows, value_of
 
 PAGE = ROOT / "docs/operate/alerts.md"
 SOURCE = ROOT / "shared/health/checks.cpp"
-# By StopEnd. The stops with another end have their own `exit` and `alert`.
-NEEDS_OPERATOR = {"kCause": "if the cause lasts", "kOperator": "always"}
 CLASSES = {"kUnable": "unable", "kSafetyStop": "safety stop"}
 ABOUT_CHECKS = """\
 A failing check is reported as a [problem](#problems), which has the action. A check's
@@ -20,19 +18,17 @@ A failing check is reported as a [problem](#problems), which has the action. A c
 `/healthz` fail. A degraded instance stays ready, so `/readyz` can be 200 meanwhile. `protectors` is a safety stop if a quorum
 responds but refuses attestations."""
 ABOUT_STOPS = """\
-Signing stops only in the following ways. A stop that may need an operator is critical in alerts and notifications. Most are reported
-by a [health check](#health-checks), whose row gives the condition:"""
-ABOUT_OTHER_STOPS = "The others have their own alerts, which for a routine wait are only warnings:"
+Signing stops only in the following ways. A stop that may need an operator is critical in alerts and notifications.
 
-
-@dataclasses.dataclass(frozen=True)
-class Stop:
-    name: str
-    end: str  # a value of StopEnd
-    trigger: str
-    exit: str  # this and `alert` are empty if a problem of the check reports the stop
-    alert: str
-    check: str
+- One of these [health checks](#health-checks) fails: {checks}. Its [problem](#problems) says how the stop ends.
+- An instance refuses to start (`start_failed`), because its settings, Keymanager data, required slashing-protection data or the
+  other instance's disabled keys cannot be read, and there is no valid copy.
+- The protectors' records may be incomplete (`below_floor`) after an import, a lift, a new key, a new protector database, or a
+  protector start that too few peers confirm. Signing resumes in the next epoch. Refusals in a third epoch count as lost
+  attestations, and raise [HoldfastDutiesMissed](#holdfastdutiesmissed).
+- A key waits for the doppelganger check, because it is new, was lifted or has not signed for 32 epochs, the machine may be a
+  clone, or the recent blocks cannot be checked. It signs after two to three epochs without a sign of another signer. A longer
+  wait raises [HoldfastValidatorsHeldBack](#holdfastvalidatorsheldback)."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -42,7 +38,7 @@ class Check:
     impact: str  # a value of Impact
     effect: str
     passes: str
-    stops: list[Stop]
+    stops: bool
 
 
 def values_in(initializer: str) -> list[str]:
@@ -59,31 +55,18 @@ def read_check(fields: dict[str, str]) -> Check:
     if "partial" in fields:
         lesser, when = values_in(fields["partial"])
         effect += f"; {effect_of(lesser)} if {when}"
-    stops = [Stop(*[*[*values_in(fields[key]), "", ""][:5], name]) for key in ("stop", "other_stop") if key in fields]
-    return Check(check, name, impact, effect, passes, stops)
+    return Check(check, name, impact, effect, passes, "stop" in fields)
 
 
 def read_checks() -> list[Check]:
     return [read_check(row) for row in read_rows(SOURCE.read_text(encoding="utf-8"), "CheckRow")]
 
 
-def read_stops() -> list[Stop]:
-    return [stop for check in read_checks() for stop in check.stops]
-
-
-def render_stops(stops: list[Stop]) -> str:
-    reported = table(["Needs an operator", "Checks"], (
-        [text, ", ".join(f"`{stop.check}`" for stop in stops if stop.end == end)] for end, text in NEEDS_OPERATOR.items()))
-    others = table(["Stop", "Trigger", "How it ends", "Alert"], (
-        [stop.name, escape(stop.trigger), escape(stop.exit), alert_link(stop.alert)] for stop in stops
-        if stop.end not in NEEDS_OPERATOR))
-    return f"{ABOUT_STOPS}\n\n{reported}\n\n{ABOUT_OTHER_STOPS}\n\n{others}"
-
-
 def render() -> str:
     checks = table(["Check", "Class", "Passes when"], (
         [f"`{check.name}`", check.effect, escape(check.passes)] for check in read_checks()))
-    return f"{problems.render()}\n\n## Health checks\n\n{ABOUT_CHECKS}\n\n{checks}\n\n## Stops\n\n{render_stops(read_stops())}"
+    stops = ABOUT_STOPS.format(checks=", ".join(f"`{check.name}`" for check in read_checks() if check.stops))
+    return f"{problems.render()}\n\n## Health checks\n\n{ABOUT_CHECKS}\n\n{checks}\n\n## Stops\n\n{stops}"
 
 
 if __name__ == "__main__":

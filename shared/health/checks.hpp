@@ -1,4 +1,4 @@
-// The table of health checks, and of the ways in which signing stops. Failover and the manual read it.
+// The table of health checks. Failover and the manual read it.
 // problems.hpp has what the operator is told about a failure. Pure.
 #pragma once
 
@@ -64,23 +64,6 @@ enum class Impact : std::uint8_t {
     kSafetyStop,
 };
 
-// What ends a stop.
-enum class StopEnd : std::uint8_t {
-    kTime,      // a routine wait: the check passes, and the alert fires only if the wait lasts too long
-    kCause,     // the stop is a function of current evidence; an operator may have to remove the cause
-    kOperator,  // only a command or a change of configuration
-    kStart,     // the process does not start, so the check is the other instance's
-};
-
-struct Stop {
-    std::string_view name;
-    StopEnd end;
-    std::string_view trigger;
-    // Only of CheckRow::other_stop.
-    std::string_view exit{};
-    std::string_view alert{};
-};
-
 // A lesser way for a check to fail.
 struct Partial {
     Impact impact;
@@ -92,11 +75,10 @@ struct CheckRow {
     std::string_view name;  // in JSON and metrics
     Impact impact;
     std::optional<Partial> partial{};
-    bool fails_health{false};          // it costs attestations, so /healthz fails even if no duty moves; not if partial
-    bool needs_beacon_nodes{false};    // it is not listed while `beacon_nodes` fails
-    std::string_view passes;           // follows "Passes when"
-    std::optional<Stop> stop{};        // the one that a failure reports
-    std::optional<Stop> other_stop{};  // a routine wait, or a stop of the other instance
+    bool fails_health{false};        // it costs attestations, so /healthz fails even if no duty moves; not if partial
+    bool needs_beacon_nodes{false};  // it is not listed while `beacon_nodes` fails
+    std::string_view passes;         // follows "Passes when"
+    bool stop{false};                // a failure stops signing
 };
 
 [[nodiscard]] std::span<const CheckRow> check_rows();

@@ -12,8 +12,6 @@ from harness.alert_rules import PROMTOOL, RULES, run_promtool
 from manual import alerts, problems, stops
 from manual.pages import GenerationError, regenerated
 
-CHECKS = [(check.name, check.impact) for check in stops.read_checks()]
-
 
 def alert_rules() -> list[dict[str, Any]]:
     groups = yaml.safe_load(RULES.read_text(encoding="utf-8"))["groups"]
@@ -41,18 +39,13 @@ class Table(unittest.TestCase):
         # A check's first problem is what its failure means by default.
         default_alerts = {problem.check: problem.alert for problem in reversed(problems.read_problems())}
         for check in stops.read_checks():
-            for stop in check.stops:
-                with self.subTest(stop=stop.name):
-                    alert = stop.alert or default_alerts[check.id]
-                    self.assertIn(alert, {rule["alert"] for rule in alert_rules()})
-                    # Only a difference that prevents a takeover is a stop, and that problem is critical.
-                    if check.name != "configuration":
-                        self.assertEqual(stop.end != "kTime", alert in critical_alerts())
+            # Only a difference that prevents a takeover is a stop, and that problem is critical.
+            if check.stops and check.name != "configuration":
+                self.assertIn(default_alerts[check.id], critical_alerts(), check.name)
 
-    def test_every_check_that_stops_signing_has_one_row(self) -> None:
-        reported = [stop.check for stop in stops.read_stops() if stop.end in ("kCause", "kOperator")]
-        self.assertEqual(len(set(reported)), len(reported))
-        self.assertLessEqual({name for name, impact in CHECKS if impact in ("kUnable", "kSafetyStop")}, set(reported))
+    def test_every_check_that_stops_signing_is_marked(self) -> None:
+        unmarked = [check for check in stops.read_checks() if not check.stops]
+        self.assertEqual([], [check.name for check in unmarked if check.impact in ("kUnable", "kSafetyStop")])
 
     def test_every_check_has_a_problem_with_an_alert(self) -> None:
         self.assertLessEqual({check.id for check in stops.read_checks()},
