@@ -41,7 +41,8 @@ TEST(StatusVerdict, HealthyPair) {
 
 TEST(StatusVerdict, EveryStop_IsNotGreenAndHasItsRemedy) {
     for (const health::CheckRow& row : health::check_rows()) {
-        if (!row.stop) continue;
+        // A difference stops only a takeover.
+        if (!row.stop || row.id == Check::kConfiguration) continue;
         const Verdict verdict = verdict_for(failing(row.name));
         EXPECT_FALSE(verdict.signing) << row.name;
         EXPECT_THAT(verdict.action, HasSubstr(std::string{row_of(health::default_problem(row.id)).action})) << row.name;
