@@ -1,8 +1,11 @@
 #include "healthcheck/page/verdict.hpp"
 
 #include <algorithm>
+#include <span>
 #include <string>
+#include <tuple>
 #include <utility>
+#include <vector>
 
 #include "healthcheck/fork_gap.hpp"
 #include "healthcheck/other_instance.hpp"
@@ -16,6 +19,9 @@
 namespace holdfast::healthcheck {
 
 namespace {
+
+using Code = health::ProblemCode;
+using health::Effect;
 
 constexpr const char* kInactiveLine = "NOT YET: no validator is active on the chain";
 constexpr const char* kFinishedLine = "no longer needed: all validators have exited";
@@ -35,10 +41,49 @@ SigningLine held_line(const std::string& instance) {
     return {SigningState::kUnconfirmed, "HELD: a chain split stops attestations with a new source at " + instance};
 }
 
-SigningLine stopped_line(bool some_sign, const CheckState& cause) {
-    const std::string why = cause.summary.empty() ? sentence_of(Problem{cause.code()}) : cause.summary;
-    if (some_sign) return {SigningState::kSomeStopped, "NOT FOR ALL VALIDATORS: " + why};
-    return {SigningState::kStopped, "NO: " + why};
+bool is_hold(const Problem& problem) { return row_of(problem.code).check == Check::kChainSplit; }
+
+// Some keys sign nothing, as opposed to duties that are tried and lost.
+bool stops_keys(const Problem& problem) {
+    const std::optional<Check> check = row_of(problem.code).check;
+    return problem.effect == Effect::kSomeLost && check && health::row_of(*check).stop;
+}
+
+bool stops_everything(const Problem& problem) { return problem.effect == Effect::kStopped || problem.stops_all_keys; }
+
+// A warning whose effect is unknown leaves the attestations alone.
+bool costs_duties(const Problem& problem) {
+    if (problem.effect == Effect::kUnknown && row_of(problem.code).urgency == health::Urgency::kWarning) return false;
+    return !problem.planned && problem.effect >= Effect::kSomeLost;
+}
+
+// The problem that says most about the duties. Null if none costs any.
+const Problem* find_worst(std::span<const Problem> problems) {
+    const auto worst = std::ranges::max_element(problems, {}, [](const Problem& one) {
+        return std::tuple{costs_duties(one), !one.consequence, stops_everything(one), stops_keys(one), one.effect};
+    });
+    return worst != problems.end() && costs_duties(*worst) ? &*worst : nullptr;
+}
+
+bool reports_fault(SigningState state) {
+    using enum SigningState;
+    return state == kUnconfirmed || state == kStopped || state == kSomeStopped || state == kLosing;
+}
+
+// What the problems make of the line of the instance on duty. They never improve it.
+SigningLine apply_problems(SigningLine line, std::span<const Problem> problems, const std::string& instance) {
+    using enum SigningState;
+    const Problem* worst = find_worst(problems);
+    if (worst == nullptr || line.state == kStopped) return line;
+    if (reports_fault(line.state) && (!stops_everything(*worst) || std::ranges::any_of(problems, is_hold))) return line;
+    const std::string why = within_sentence(sentence_of(*worst));
+    const bool has_duties = line.state != kInactive && line.state != kExited && line.state != kFinished;
+    if (stops_everything(*worst) || line.state == kWaiting || (stops_keys(*worst) && !has_duties))
+        return {kStopped, "NO: " + why};
+    if (!has_duties) return line;
+    if (stops_keys(*worst)) return {kSomeStopped, "NOT FOR ALL VALIDATORS: " + why};
+    if (worst->effect == Effect::kUnknown) return {kUnconfirmed, "NOT CONFIRMED: " + why};
+    return {kLosing, "DUTIES ARE BEING LOST at " + instance};
 }
 
 // Of the instance on duty. Empty if that is the other one, and no current poll describes it.
@@ -54,46 +99,30 @@ std::optional<WallTime> end_of_planned_waits(std::span<const CheckState> checks)
     return end;
 }
 
-SigningLine own_signing_line(const HealthDocument& health, std::size_t signers, std::size_t held_back) {
-    const Performance performance = health.performance.value_or(Performance{});
-    if (find_failing(health.checks, Check::kChainSplit) != nullptr) return held_line(health.instance);
-    const auto stop = std::ranges::find_if(health.checks, [&health](const CheckState& check) {
-        return check.reports_stop() && !repeats_cause(check, health.checks);
-    });
-    if (stop != health.checks.end()) {
-        const bool all_halted = std::ranges::any_of(health.checks, [](const CheckState& check) {
-            return !check.ok && !check.partial && (check.is(Check::kHalts) || check.is(Check::kClusterNodes));
-        });
-        const bool some_sign = performance.able && !performance.disputed && signers > 0 && !all_halted;
-        return stopped_line(some_sign, *stop);
-    }
-    if (performance.execution_fault || !performance.losing_duties.empty())
-        return {SigningState::kLosing, "DUTIES ARE BEING LOST at " + health.instance};
-    if (const CheckState* head = find_failing(health.checks, Check::kChainHead); head != nullptr && signers + held_back > 0) {
-        if (signers == 0) return stopped_line(false, *head);
-        return {SigningState::kUnconfirmed, "NOT CONFIRMED: " + sentence_of(Problem{head->code()})};
-    }
+// What the instance on duty signs if it has no problem but the planned waits among `problems`.
+SigningLine line_of_keys(const HealthDocument& health, std::span<const Problem> problems, std::size_t signers,
+                         std::size_t held_back) {
     const std::string all = count_text(signers + held_back, "active validator");
     if (held_back > 0) {
         return {signers == 0 ? SigningState::kWaiting : SigningState::kSomeWaiting,
                 (signers == 0 ? "NOT YET: " : "NOT YET FOR ALL VALIDATORS: ") + std::to_string(held_back) + " of " + all +
                     " in the doppelganger check"};
     }
-    const std::size_t with_duties = performance.progress.duty_keys.value_or(validator::KeyCounts{}).signable;
+    const auto duty_keys = health.performance ? health.performance->progress.duty_keys : std::nullopt;
+    const std::size_t with_duties = duty_keys ? duty_keys->signable : 0;
     if (signers == 0 && with_duties > 0)
         return {SigningState::kWorking, "yes, by " + health.instance + ", for " + count_text(with_duties, "exited validator") +
                                             " in the sync committee"};
     if (signers == 0) return {SigningState::kInactive, kInactiveLine};
-    // The doppelganger wait of a key that is not active yet holds nothing back.
-    const auto protectors_wait = [](const CheckState& check) {
-        return check.planned_until &&
-               (check.is(Check::kProtectors) || check.is(Check::kRefusals) || check.is(Check::kLockedOut));
+    const auto waits_for = [problems](Check check) {
+        return std::ranges::any_of(problems, [check](const Problem& one) {
+            return one.code == Code::kPlannedWait && one.subject == health::row_of(check).name;
+        });
     };
-    if (std::ranges::any_of(health.checks, protectors_wait)) {
-        const bool all_wait = find_failing(health.checks, Check::kProtectors) != nullptr;
-        return {all_wait ? SigningState::kWaiting : SigningState::kSomeWaiting,
-                all_wait ? "NOT YET: the protectors wait after their start"
-                         : "NOT YET FOR ALL VALIDATORS: the protectors wait with keys that are new or were imported"};
+    if (waits_for(Check::kProtectors)) return {SigningState::kWaiting, "NOT YET: the protectors wait after their start"};
+    if (waits_for(Check::kRefusals) || waits_for(Check::kLockedOut)) {
+        return {SigningState::kSomeWaiting,
+                "NOT YET FOR ALL VALIDATORS: the protectors wait with keys that are new or were imported"};
     }
     return {SigningState::kWorking, "yes, by " + health.instance + ", for " + all};
 }
@@ -115,40 +144,47 @@ SigningLine inactive_line(const StakeSummary& stake, WallTime now) {
     return {SigningState::kInactive, kInactiveLine};
 }
 
-// The other instance is on duty, but only its heartbeats say how it fares.
-SigningLine line_by_heartbeats(const StatusDocument& status) {
+bool has_problem(const StatusDocument& status, Code code) {
+    return std::ranges::count(status.problems, code, &Problem::code) > 0;
+}
+
+SigningLine line_of_heartbeats(const StatusDocument& status) {
     const std::string other = other_name_of(status);
-    if (find_failing(status.health.checks, Check::kProtectors) != nullptr)
+    if (has_problem(status, Code::kNoQuorum) || has_problem(status, Code::kNoQuorumForBlocks))
         return {SigningState::kUnconfirmed, "NOT CONFIRMED: " + other + " is on duty, but this instance sees no quorum"};
     if (!other_hold_of(status).empty()) return held_line(other);
-    // A halt binds both instances, and leaves the one on duty ready.
-    if (const CheckState* halts = find_failing(status.health.checks, Check::kHalts))
-        return stopped_line(halts->partial, *halts);
     if (status.stake && status.active_validators + status.held_back == 0) return inactive_line(*status.stake, status.now);
     if (status.other_performs || (status.other && status.other->ready))
         return {SigningState::kWorking, "yes, by " + other + ", according to the protectors"};
     return {SigningState::kUnconfirmed, "NOT CONFIRMED: " + other + " is on duty, but not healthy"};
 }
 
-SigningLine signing_line(const StatusDocument& status, const std::optional<HealthSummary>& on_duty,
-                         const std::optional<Problem>& cause) {
-    const auto has = [&status](health::ProblemCode code) {
-        return std::ranges::count(status.problems, code, &Problem::code) > 0;
-    };
+// Without a report from the instance on duty, only the problems that bind both instances have a certain effect.
+std::vector<Problem> without_certainty(std::vector<Problem> problems) {
+    for (Problem& problem : problems) {
+        if (problem.effect >= Effect::kSomeLost && !row_of(problem.code).shared) problem.effect = Effect::kUnknown;
+    }
+    return problems;
+}
+
+SigningLine signing_line(const StatusDocument& status, const std::optional<HealthSummary>& on_duty) {
     // The other two machines have a quorum if they are running.
-    if (has(health::ProblemCode::kIsolated))
+    if (has_problem(status, Code::kIsolated))
         return {SigningState::kUnconfirmed, "NOT CONFIRMED: not by this instance, which reaches no other machine"};
     if (is_cut_off(status))
         return {SigningState::kUnconfirmed,
                 "NOT CONFIRMED: not by this instance, which reaches no quorum and no other instance"};
-    if (on_duty && !on_duty->signing_text.empty())
-        return {on_duty->signing ? SigningState::kWorking : on_duty->signing_state, on_duty->signing_text};
-    if (other_is_on_duty(status)) return line_by_heartbeats(status);
+    const std::string instance = performs_duties_here(status) ? status.health.instance : other_name_of(status);
+    if (on_duty && !on_duty->signing_text.empty()) {
+        const SigningState state = on_duty->signing ? SigningState::kWorking : on_duty->signing_state;
+        return apply_problems({state, on_duty->signing_text}, status.problems, instance);
+    }
+    if (other_is_on_duty(status))
+        return apply_problems(line_of_heartbeats(status), without_certainty(status.problems), instance);
     // Without word from the other instance of a pair, that one may be on duty.
     const bool is_known = own_machine_of(status).empty() || other_summary_of(status) || status.other_problems;
     if (status.health.state == "starting") {
-        const bool is_stuck = cause && cause->effect == health::Effect::kStopped;
-        const SigningState state = is_stuck ? SigningState::kStopped : SigningState::kWaiting;
+        const SigningState state = find_worst(status.problems) != nullptr ? SigningState::kStopped : SigningState::kWaiting;
         return {is_known ? state : SigningState::kUnconfirmed, "NOT YET: this instance is starting: " + status.health.reason};
     }
     if (status.health.state == "yielding" || status.health.state == "draining")
@@ -173,7 +209,7 @@ std::optional<WallTime> start_of_signing(const StatusDocument& status, const std
 std::string redundancy_problem(Redundancy redundancy, const std::string& instance) {
     switch (redundancy) {
         case Redundancy::kPaused: return "PAUSED at " + instance;
-        case Redundancy::kUnsuited: return "NOT READY: " + instance + " is behind, short of keys or on another branch";
+        case Redundancy::kUnsuited: return "NOT READY: " + instance + " cannot take over";
         case Redundancy::kNoSpareProtector: return "AT RISK: " + instance + " reaches no spare protector";
         case Redundancy::kUnconfirmed: return "NOT CONFIRMED: there is no connection to " + instance;
         case Redundancy::kRefused: return "NOT READY: the protectors would refuse attestations of " + instance;
@@ -181,23 +217,22 @@ std::string redundancy_problem(Redundancy redundancy, const std::string& instanc
     }
 }
 
-// `signing` is what the checks of the instance on duty say.
-SigningState state_of_validators(const StatusDocument& status, SigningState signing, const std::optional<Problem>& cause) {
-    if (signing == SigningState::kSomeStopped && status.active_validators == 1 && status.held_back == 0)
-        return SigningState::kUnconfirmed;
-    if (!cause) return signing;
-    const bool loses = signing == SigningState::kWorking && cause->effect >= health::Effect::kSomeLost;
-    const bool others_may_sign = status.facts.has_key_shares && cause->code != health::ProblemCode::kTooFewDvPeers &&
-                                 cause->code != health::ProblemCode::kSlashed;
-    if (others_may_sign && (loses || signing == SigningState::kStopped)) return SigningState::kUnconfirmed;
-    const bool is_critical = cause->severity == health::Severity::kCritical && cause->effect >= health::Effect::kSomeLost;
-    if (is_critical && signing == SigningState::kWaiting) return SigningState::kStopped;
-    if (is_critical && signing == SigningState::kSomeWaiting) return SigningState::kSomeStopped;
-    // The instance that took over may fare no better.
-    if (signing == SigningState::kWorking && cause->code == health::ProblemCode::kFailedOnDuty && !is_included_on_duty(status))
-        return SigningState::kUnconfirmed;
-    if (!loses) return signing;
-    return cause->effect == health::Effect::kUnknown ? SigningState::kUnconfirmed : SigningState::kLosing;
+// Whether the state of signing here allows no conclusion about the validators.
+bool is_inconclusive(const StatusDocument& status, SigningState state) {
+    using enum SigningState;
+    if (state == kSomeStopped) return status.active_validators == 1 && status.held_back == 0;
+    if (state == kWorking) {
+        return std::ranges::any_of(status.problems, [&status](const Problem& one) {
+            // The instance that took over may fare no better.
+            if (one.code == Code::kFailedOnDuty) return !one.consequence && !is_included_on_duty(status);
+            return !one.planned && one.effect == Effect::kUnknown;
+        });
+    }
+    // The other nodes of a distributed validator may sign without this one.
+    const auto has = [&status](Code code) { return has_problem(status, code); };
+    const bool others_may_sign = status.facts.has_key_shares && !has(Code::kTooFewDvPeers) && !has(Code::kSlashed);
+    const bool chain_shows_loss = has(Code::kNotIncluded) || has(Code::kRecurringLosses);
+    return others_may_sign && (state == kStopped || (state == kLosing && !chain_shows_loss));
 }
 
 std::optional<HealthSummary> summary_on_standby(const StatusDocument& status) {
@@ -227,7 +262,7 @@ std::string refusal_text(const StatusDocument& status) {
     }
     switch (status.decision_if_stuck) {
         case Reason::kPaused: return redundancy_problem(Redundancy::kPaused, other_name_of(status));
-        case Reason::kDispute: return "NOT READY: " + sentence_of(Problem{health::ProblemCode::kCheckpointDispute});
+        case Reason::kDispute: return "NOT READY: " + sentence_of(Problem{Code::kCheckpointDispute});
         case Reason::kChosenBranch: return "NOT READY: duty stays on its branch until the chain split ends";
         default: return unready_standby_text(status);
     }
@@ -257,11 +292,14 @@ std::string loss_after_failover(const StatusDocument& status) {
         problem = redundancy_problem(poll_fails ? Redundancy::kUnconfirmed : status.other->redundancy, status.other->instance);
     }
     if (!problem.empty()) return problem;
-    if (const CheckState* halts = find_failing(health.checks, Check::kHalts); halts != nullptr && !halts->partial)
-        return "NOT READY: " + sentence_of(Problem{halts->code()});
+    const auto halt = std::ranges::find_if(status.problems, &Problem::stops_all_keys);
+    if (halt != status.problems.end()) return "NOT READY: " + sentence_of(*halt);
     if (const std::optional<ForkGap> gap = find_fork_gap(status); gap && is_last_day(gap->begins, status.now))
         return "NOT READY: the instances' beacon nodes disagree about the fork " + gap->name;
-    return standby_would_miss_duties(status) ? "NOT READY: " + name_standby(status) + " would miss duties" : "";
+    const bool would_stop = std::ranges::any_of(status.problems, [](const Problem& one) {
+        return !one.planned && one.effect == Effect::kNoSpare && row_of(one.code).effect == Effect::kStopped;
+    });
+    return would_stop || standby_would_miss_duties(status) ? "NOT READY: " + name_standby(status) + " would miss duties" : "";
 }
 
 VerdictLine failover_line(const StatusDocument& status) {
@@ -286,15 +324,14 @@ std::optional<Problem> cause_of(const StatusDocument& status) {
 
 std::string action_line(const Problem& cause) {
     // The advice needs the names of the instances and their nodes.
-    const bool is_hold = row_of(cause.code).check == Check::kChainSplit;
-    return title_of(cause) + (is_hold ? ": " + cause.detail : "") + ". " + action_of(cause);
+    return title_of(cause) + (is_hold(cause) ? ": " + cause.detail : "") + ". " + action_of(cause);
 }
 
 }  // namespace
 
 bool standby_would_miss_duties(const StatusDocument& status) {
     const auto refuses = [](const Problem& problem) {
-        return problem.code == health::ProblemCode::kNodeRefusesMessages || problem.code == health::ProblemCode::kBlockRefused;
+        return problem.code == Code::kNodeRefusesMessages || problem.code == Code::kBlockRefused;
     };
     const std::vector<Problem> found =
         status.health.on_duty ? status.other_problems.value_or(std::vector<Problem>{}) : find_own_problems(status);
@@ -309,7 +346,10 @@ bool standby_would_miss_duties(const StatusDocument& status) {
 
 void describe_signing(HealthDocument& health, std::size_t signers, std::size_t held_back, bool postpones) {
     if (!health.on_duty) return;
-    SigningLine line = own_signing_line(health, signers, held_back);
+    std::vector<Problem> problems = find_check_problems(health.checks, true, health.since);
+    for (Problem& problem : problems) problem.effect = effect_on_duty(problem);
+    SigningLine line = apply_problems(line_of_keys(health, problems, signers, held_back), problems, health.instance);
+    if (std::ranges::any_of(problems, is_hold)) line = held_line(health.instance);
     if (postpones && line.state == SigningState::kWorking)
         line = {SigningState::kUnconfirmed, "NOT CONFIRMED: a possible chain split delays attestations at " + health.instance};
     health.signing = line.state == SigningState::kWorking;
@@ -347,7 +387,7 @@ std::string headline_of(SigningState state) {
 Verdict verdict_of(const StatusDocument& status) {
     const std::optional<HealthSummary> on_duty = summary_on_duty(status);
     const std::optional<Problem> cause = cause_of(status);
-    SigningLine signing = signing_line(status, on_duty, cause);
+    SigningLine signing = signing_line(status, on_duty);
     VerdictLine failover = failover_line(status);
     const bool signs = signing.state == SigningState::kWorking;
     return {signs,
@@ -358,7 +398,7 @@ Verdict verdict_of(const StatusDocument& status) {
             cause ? action_line(*cause) : "",
             signs ? std::nullopt : start_of_signing(status, on_duty),
             cause,
-            state_of_validators(status, signing.state, cause)};
+            is_inconclusive(status, signing.state) ? SigningState::kUnconfirmed : signing.state};
 }
 
 }  // namespace holdfast::healthcheck

@@ -386,6 +386,7 @@ std::vector<Problem> find_check_problems(std::span<const CheckState> checks, boo
         problem.id = check.name;
         problem.failing = !check.ok;
         problem.consequence = !check.ok && repeats_cause(check, checks);
+        problem.stops_all_keys = !check.ok && !check.partial && check.is(Check::kHalts);
         // It would repeat that of its cause.
         if (problem.consequence) problem.detail.clear();
         if (!check.ok) problem.since = check.since;

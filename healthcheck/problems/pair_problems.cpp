@@ -196,7 +196,9 @@ private:
         if (!health.on_duty && !health.ready) add(Code::kStandbyNotReady, health.why_not_ready, own_machine_).id = "not_ready";
         if (!status_.other || !status_.other->answers || has(Code::kLinkDown)) return;
         const OtherInstance& other = *status_.other;
-        const bool unready = health.on_duty ? !other.ready || standby_check_ != nullptr : other.on_duty && !other.ready;
+        // An instance on duty that sends its problems has said what is wrong.
+        const bool unready = health.on_duty ? !other.ready || standby_check_ != nullptr
+                                            : other.on_duty && !other.ready && !status_.other_problems;
         if (!unready || (health.on_duty && other.on_duty)) return;
         const HealthDocument* primary = polled_primary(status_);
         std::string detail = status_.comparison.peer.deficit.why;

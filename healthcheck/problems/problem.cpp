@@ -67,6 +67,13 @@ bool can_explain(const Problem& cause, const Problem& effect) {
     return row_of(effect.code).causes.contains(component) && (anywhere || machines_overlap(cause.machine, effect.machine));
 }
 
+health::Effect effect_on_duty(const Problem& problem) {
+    // While the beacon nodes are usable, attestations go on.
+    const bool only_blocks = problem.code == health::ProblemCode::kExecutionOffline &&
+                             problem.id.ends_with(health::row_of(health::Check::kExecutionClients).name);
+    return only_blocks ? health::Effect::kSomeLost : row_of(problem.code).effect;
+}
+
 bool is_advisory(const Problem& problem) { return row_of(problem.code).urgency == health::Urgency::kAdvice; }
 
 std::string id_of(const Problem& problem) {

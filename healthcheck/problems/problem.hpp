@@ -32,13 +32,16 @@ struct Problem {
     bool rebooting{false};   // a clean shutdown of its machine explains it
     bool lasted{false};      // its delay passed before this process started
     bool consequence{false};
+    bool stops_all_keys{false};  // a halt that leaves no key signing
 
     // From find_problems().
     health::Effect effect{};
     health::Severity severity{};
     bool expected{false};  // nobody is alerted for now, although the status shows it
-    // From ProblemTimer: it is a root cause that has lasted its delay, so the operator is alerted.
-    bool due{false};
+
+    // From ProblemTimer.
+    bool due{false};        // it is a root cause that has lasted its delay, so the operator is alerted
+    bool recurring{false};  // it keeps returning, so a short absence is no recovery
 
     friend bool operator==(const Problem&, const Problem&) = default;
 };
@@ -50,6 +53,8 @@ struct Problem {
 [[nodiscard]] bool is_same_fault(const Problem& one, const Problem& other);
 // Whether the row of `effect` lists the component of `cause`, and their machines fit.
 [[nodiscard]] bool can_explain(const Problem& cause, const Problem& effect);
+// Its effect if its machine's instance is on duty.
+[[nodiscard]] health::Effect effect_on_duty(const Problem& problem);
 // A warning about the setup, rather than a fault.
 [[nodiscard]] bool is_advisory(const Problem& problem);
 

@@ -37,11 +37,10 @@ void set_effects(const StatusDocument& status, std::vector<Problem>& problems) {
     for (Problem& problem : problems) {
         const health::ProblemRow& row = row_of(problem.code);
         const bool at_standby = !standby.empty() && problem.machine == standby;
-        problem.effect = at_standby ? std::min(row.effect, Effect::kNoSpare) : row.effect;
-        // While the beacon nodes are usable, attestations go on.
-        if (problem.code == ProblemCode::kExecutionOffline &&
-            problem.id.ends_with(health::row_of(Check::kExecutionClients).name))
-            problem.effect = std::min(problem.effect, Effect::kSomeLost);
+        problem.effect = at_standby ? std::min(row.effect, Effect::kNoSpare) : effect_on_duty(problem);
+        // Only the instance on duty knows whether it still signs anything.
+        if (problem.code == ProblemCode::kPauseBlocksTakeover && other_summary_of(status) && !standby.empty())
+            problem.effect = Effect::kSomeLost;
         // The other instance may reach a quorum, and have taken over.
         if (problem.code == ProblemCode::kNoQuorum && other_is_unreachable)
             problem.effect = std::min(problem.effect, Effect::kUnknown);
@@ -79,6 +78,7 @@ void merge_equal_problems(const StatusDocument& status, std::vector<Problem>& pr
             first->revision = problem.revision;
         }
         first->rebooting = first->rebooting || problem.rebooting;
+        first->stops_all_keys = first->stops_all_keys || problem.stops_all_keys;
         first->lasted = first->lasted || problem.lasted;
         first->consequence = first->consequence && problem.consequence;
     }

@@ -16,7 +16,6 @@ constexpr Duration kFaultForgottenAfter = std::chrono::seconds{60};
 constexpr Duration kSeveritySettles = std::chrono::seconds{8};
 // A longer step means that this process did not run, and saw nothing.
 constexpr Duration kTimerStepMax = std::chrono::seconds{2};
-constexpr Duration kLossLasts = std::chrono::seconds{60};
 
 bool is_root_cause(const Problem& problem) { return !problem.consequence && !problem.planned; }
 
@@ -67,13 +66,11 @@ void LossWatch::update(const StatusDocument& status) {
         return is_stop ? problem.failing : problem.due && problem.effect >= health::Effect::kSomeLost;
     });
     if (outcome && has_cause) explained_ = outcome->last_slot;
-    const bool unexplained = outcome && outcome->poor && outcome->last_slot > explained_;
-    since_ = unexplained ? std::optional{since_.value_or(status.steady_now)} : std::nullopt;
+    recurring_ = status.health.on_duty && outcome && outcome->poor && outcome->last_slot > explained_;
     for (const Problem& problem : status.problems) {
         if (problem.code == health::ProblemCode::kFailedOnDuty && !problem.consequence) failed_on_duty_.insert(problem.machine);
     }
     if (is_included_on_duty(status)) failed_on_duty_.clear();
-    recurring_ = since_ && status.steady_now - *since_ >= kLossLasts;
 }
 
 }  // namespace holdfast::healthcheck

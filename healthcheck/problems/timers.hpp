@@ -44,7 +44,6 @@ public:
 
 private:
     std::optional<Slot> explained_;  // the outcome stays poor after a stop until the next attestation
-    std::optional<SteadyTime> since_;
     bool recurring_{false};
     std::set<std::string> failed_on_duty_;  // machines, since the last inclusion
 };

@@ -27,12 +27,6 @@ Notification message_about(const Problem& problem, Notification::State state) {
     return message;
 }
 
-// Without keys, no validator counts as active, whatever its state on the chain.
-std::string effect_of(const StatusDocument& status) {
-    const bool removed = status.health.keys_removed && status.verdict.state == SigningState::kInactive;
-    return headline_of(removed ? SigningState::kStopped : status.verdict.state);
-}
-
 }  // namespace
 
 std::string_view to_string(Notification::State state) {
@@ -45,7 +39,7 @@ std::string_view to_string(Notification::State state) {
     return "";
 }
 
-std::string effect_sentence(const StatusDocument& status) { return effect_of(status) + "."; }
+std::string effect_sentence(const StatusDocument& status) { return headline_of(status.verdict.state) + "."; }
 
 std::string as_sentence(std::string text) {
     if (!text.ends_with('.')) text += '.';
@@ -76,7 +70,7 @@ Notification warning_message(const Problem& problem, const StatusDocument& statu
     Notification message = message_about(problem, Notification::State::kOpen);
     message.event = took_over ? "takeover" : event_of(problem);
     message.severity = problem.severity;
-    message.effect = effect_of(status);
+    message.effect = headline_of(status.verdict.state);
     if (status.verdict.state == SigningState::kWorking) {
         if (took_over) message.effect += ": the " + status.health.role + " has taken over";
         if (!took_over && problem.effect == health::Effect::kNoSpare) message.effect += ", but one more fault could stop them";
@@ -95,7 +89,7 @@ Notification all_clear_message(const Warning& warning, const StatusDocument& sta
     message.event = warning.event;
     const bool resumed = warning.critical && row_of(warning.problem.code).effect >= health::Effect::kSomeLost &&
                          status.verdict.state == SigningState::kWorking;
-    message.effect = effect_of(status) + (resumed ? " again." : ".");
+    message.effect = headline_of(status.verdict.state) + (resumed ? " again." : ".");
     message.text = end_of(warning.problem) + ".";
     const bool is_alone = !status.other && !status.other_problems && !status.peer;
     if (is_alone && warning.problem.machine == other_machine_of(status)) message.text = "No secondary is expected any more.";

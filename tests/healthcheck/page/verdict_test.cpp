@@ -8,6 +8,7 @@
 #include "healthcheck/pair/rules.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "healthcheck/problems/problem_list.hpp"
+#include "healthcheck/problems/timers.hpp"
 #include "shared/health/problems.hpp"
 #include "tests/healthcheck/page/some_status.hpp"
 
@@ -47,6 +48,46 @@ TEST(StatusVerdict, EveryStop_IsNotGreenAndHasItsRemedy) {
         EXPECT_FALSE(verdict.signing) << row.name;
         EXPECT_THAT(verdict.action, HasSubstr(std::string{row_of(health::default_problem(row.id)).action})) << row.name;
     }
+}
+
+TEST(StatusVerdict, EveryProblemThatCostsDuties_EndsTheWorkingState_AlsoBehindAMoreUrgentOne) {
+    for (const health::ProblemRow& row : health::problem_rows()) {
+        if (row.code == health::ProblemCode::kFailedOnDuty || row.code == health::ProblemCode::kIsolated) continue;
+        StatusDocument status = some_status();
+        status.problems = {{.code = health::ProblemCode::kFeesBurned, .severity = health::Severity::kCritical},
+                           {.code = row.code, .effect = row.effect}};
+        const Verdict verdict = verdict_of(status);
+        EXPECT_EQ(verdict.state == SigningState::kWorking, row.effect < health::Effect::kSomeLost) << row.name;
+        EXPECT_EQ(verdict.state == SigningState::kStopped, row.effect == health::Effect::kStopped) << row.name;
+        EXPECT_EQ(verdict.signing_text.starts_with("NO: "), row.effect == health::Effect::kStopped) << row.name;
+    }
+}
+
+TEST(StatusVerdict, AStandbyWithAProblemThatWouldStopItsDutiesIsNotReady) {
+    StatusDocument status = installed_status();
+    status.other_problems = {Problem{health::ProblemCode::kStalled}};
+    EXPECT_TRUE(verdict_for(status).signing);
+    EXPECT_EQ(verdict_for(status).failover_text, "NOT READY: secondary would miss duties");
+}
+
+TEST(StatusVerdict, APoorOutcomeIsNotWorking_UnlessAReportedOutageExplainsIt) {
+    StatusDocument status = some_status();
+    validator::Outcome& outcome = status.health.performance.emplace().progress.outcome.emplace();
+    outcome.last_slot = Slot{40};
+    outcome.poor = true;
+    LossWatch losses;
+    const auto state = [&] {
+        losses.update(status);
+        status.facts.recurring_losses = losses.recurring();
+        return verdict_for(status).state;
+    };
+    EXPECT_EQ(state(), SigningState::kLosing);
+    status.problems = {{.code = health::ProblemCode::kNodeDown, .effect = health::Effect::kStopped, .due = true}};
+    losses.update(status);
+    status.problems.clear();
+    EXPECT_EQ(state(), SigningState::kWorking);
+    outcome.last_slot = Slot{41};
+    EXPECT_EQ(state(), SigningState::kLosing);
 }
 
 TEST(StatusVerdict, SomeValidators_AreToldFromAll) {
