@@ -1,6 +1,7 @@
 #include "healthcheck/problems/timers.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <utility>
 
 #include "healthcheck/other_instance.hpp"
@@ -10,8 +11,8 @@ namespace holdfast::healthcheck {
 
 namespace {
 
-// After this long without it, a fault starts from zero.
-constexpr Duration kFaultForgottenAfter = std::chrono::seconds{60};
+constexpr Duration kEpisodeRemembered = std::chrono::hours{1};
+constexpr std::ptrdiff_t kLastingEpisodesRecur = 3;
 // Within this time, duty has moved and a clean shutdown is known. Until then, the effect of a fault is not.
 constexpr Duration kSeveritySettles = std::chrono::seconds{8};
 // A longer step means that this process did not run, and saw nothing.
@@ -28,32 +29,63 @@ bool has_worse_form(const Problem& problem, const std::vector<Problem>& problems
 
 }  // namespace
 
+void ProblemTimer::Fault::extend(const Problem& current, Duration step, SteadyTime now) {
+    const bool continues =
+        !episodes.empty() && problem.severity == current.severity && now - episodes.back().last_seen <= kSeveritySettles;
+    if (episodes.empty() || now - episodes.back().last_seen > kAbsenceConfirms) episodes.emplace_back();
+    Episode& episode = episodes.back();
+    // Two entries of one list can be the same fault.
+    if (std::exchange(episode.last_seen, now) == now) step = {};
+    problem = current;
+    unchanged = continues ? unchanged + step : Duration{};
+    const Duration delay = row_of(problem.code).delay;
+    episode.length += step;
+    if (!problem.expected && delay > Duration{}) episode.unexcused += to_ms(step) / to_ms(delay);
+    // Its code may change to one with a longer delay.
+    episode.lasted = episode.lasted || problem.lasted || episode.length >= delay;
+    // A reboot also explains the moments before the shutdown was known.
+    episode.is_reboot = episode.is_reboot || (problem.expected && problem.rebooting);
+}
+
+void ProblemTimer::Fault::judge() {
+    double sum = 0;
+    for (const Episode& episode : episodes) {
+        if (!episode.lasted && !episode.is_reboot) sum += episode.unexcused;
+    }
+    const bool adds_up = sum >= 1;
+    // Episodes can all be too short for their severity to settle.
+    const bool is_settled =
+        problem.lasted || sum >= 2 || unchanged >= std::min<Duration>(row_of(problem.code).delay, kSeveritySettles);
+    due = (episodes.back().lasted || adds_up) && is_settled;
+    const auto is_lasting = [](const Episode& episode) { return episode.lasted && !episode.is_reboot; };
+    recurring = (adds_up && episodes.size() > 1) || std::ranges::count_if(episodes, is_lasting) >= kLastingEpisodesRecur;
+}
+
 void ProblemTimer::update(const std::vector<Problem>& problems, SteadyTime now) {
     const Duration step = std::min<Duration>(now - std::exchange(updated_, now).value_or(now), kTimerStepMax);
-    std::erase_if(faults_, [now](const Fault& fault) { return now - fault.last_seen > kFaultForgottenAfter; });
+    for (Fault& fault : faults_) {
+        std::erase_if(fault.episodes, [now](const Episode& episode) { return now - episode.last_seen > kEpisodeRemembered; });
+        if (!fault.episodes.empty() && now - fault.episodes.back().last_seen > kAbsenceConfirms) fault.due = false;
+    }
+    std::erase_if(faults_, [](const Fault& fault) { return fault.episodes.empty(); });
     for (const Problem& problem : problems) {
         if (!is_root_cause(problem) || has_worse_form(problem, problems)) continue;
         auto fault = std::ranges::find_if(faults_, [&](const Fault& one) { return is_same_fault(one.problem, problem); });
         if (fault == faults_.end()) fault = faults_.insert(fault, Fault{problem});
-        if (fault->last_seen != now) fault->lasted += step;
-        const bool continues = fault->problem.severity == problem.severity && now - fault->last_seen <= kSeveritySettles;
-        fault->unchanged = continues ? fault->unchanged + step : Duration{};
-        fault->problem = problem;
-        fault->last_seen = now;
-        const Duration delay = row_of(problem.code).delay;
-        // Its code may change to one with a longer delay.
-        const bool lasted = fault->due || problem.lasted || fault->lasted >= delay;
-        fault->due = lasted && (problem.lasted || fault->unchanged >= std::min(delay, kSeveritySettles));
+        fault->extend(problem, step, now);
+        fault->judge();
     }
 }
 
 void ProblemTimer::mark(std::vector<Problem>& problems) const {
     for (Problem& problem : problems) {
-        problem.due =
-            is_root_cause(problem) && !problem.expected && !has_worse_form(problem, problems) &&
-            std::ranges::any_of(faults_, [&](const Fault& fault) {
-                return fault.due && is_same_fault(fault.problem, problem) && fault.problem.severity == problem.severity;
-            });
+        const bool is_timed = is_root_cause(problem) && !problem.expected && !has_worse_form(problem, problems);
+        problem.due = problem.recurring = false;
+        for (const Fault& fault : faults_) {
+            if (!is_same_fault(fault.problem, problem)) continue;
+            problem.due = problem.due || (is_timed && fault.due && fault.problem.severity == problem.severity);
+            problem.recurring = problem.recurring || fault.recurring;
+        }
     }
 }
 

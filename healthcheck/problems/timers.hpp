@@ -10,21 +10,35 @@
 
 namespace holdfast::healthcheck {
 
-// Adds up the time for which each fault has been a root cause, so that one that comes and goes is reported too.
+// A fault has ended once it has been absent this long. After a start or a move of duty, a continuing one shows again sooner.
+inline constexpr Duration kAbsenceConfirms = std::chrono::seconds{20};
+
+// Remembers for an hour when each fault was a root cause. Episodes that are too short to be reported add up, so a fault that
+// keeps returning is reported too.
 class ProblemTimer {
 public:
     // Call about once a second.
     void update(const std::vector<Problem>& problems, SteadyTime now);
-    // Sets Problem::due.
+    // Sets Problem::due and Problem::recurring.
     void mark(std::vector<Problem>& problems) const;
 
 private:
+    struct Episode {
+        SteadyTime last_seen{};
+        Duration length{};
+        double unexcused{0};  // in units of the problem's delay
+        bool lasted{false};   // it reached that delay by itself
+        bool is_reboot{false};
+    };
     struct Fault {
         Problem problem;
-        Duration lasted{};
-        Duration unchanged{};  // present, with the same severity
-        SteadyTime last_seen{};
+        std::vector<Episode> episodes{};  // oldest first, and never empty
+        Duration unchanged{};             // present, with the same severity
         bool due{false};
+        bool recurring{false};
+
+        void extend(const Problem& current, Duration step, SteadyTime now);
+        void judge();
     };
 
     std::vector<Fault> faults_;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "healthcheck/other_instance.hpp"
+#include "healthcheck/problems/timers.hpp"
 #include "instance/notify/messages.hpp"
 
 namespace holdfast::instance {
@@ -18,8 +19,6 @@ using healthcheck::StatusDocument;
 constexpr Duration kOtherRecordValid = std::chrono::seconds{10};
 // The instance that goes second waits this long for the first one's delivery.
 constexpr Duration kSecondTurn = std::chrono::seconds{15};
-// After a start or a move of duty, a continuing problem needs this long to show again.
-constexpr Duration kAbsenceConfirms = std::chrono::seconds{20};
 // Causes that end together, such as those of an Internet outage, end within this time.
 constexpr Duration kImprovementLasts = std::chrono::seconds{60};
 // The all-clear of a critical problem waits at most this long for the validators, which may be in a doppelganger check.
@@ -28,8 +27,7 @@ constexpr Duration kResumptionWait = std::chrono::minutes{30};
 constexpr Duration kGivenUpKept = std::chrono::minutes{1};
 // A warning that our receivers refused is sent again after this long. A proxy refuses requests while its service restarts.
 constexpr Duration kGivenUpRepeated = std::chrono::minutes{10};
-// A fault that has ended twice within the first time must be absent for the second before its next all-clear.
-constexpr Duration kEndRemembered = std::chrono::hours{1};
+// A fault that keeps returning must be absent this long for its all-clear.
 constexpr Duration kAbsenceConfirmsRecurring = std::chrono::minutes{10};
 constexpr std::size_t kResolvedKept = 16;
 constexpr std::size_t kWarningsKept = 32;
@@ -120,8 +118,6 @@ void Warnings::adopt(const Warning& warning) {
 }
 
 void Warnings::forget(FaultId fault) {
-    const auto known = std::ranges::find(faults_, fault, [](const Fault& one) { return one.latest.fault; });
-    if (known != faults_.end() && known->last_seen) ended_.emplace_back(known->latest.problem, *known->last_seen);
     std::erase_if(faults_, [fault](const Fault& one) { return one.latest.fault == fault; });
     if (std::ranges::count(resolved_, fault) > 0) return;
     resolved_.push_back(fault);
@@ -282,6 +278,10 @@ bool Warnings::has_ended(Fault& fault, const StatusDocument& status) {
         return is_same_fault(one, sent) || (fault.of_older_release && is_fault(one));
     });
     if (present || !fault.last_seen) fault.last_seen = now;
+    if (present) {
+        fault.recurring = std::ranges::any_of(
+            status.problems, [&sent](const Problem& one) { return one.recurring && is_same_fault(one, sent); });
+    }
     const bool boots = std::ranges::any_of(status.problems, [&](const Problem& one) {
         return !one.consequence && is_part_of_boot(one, fault, now) && fault_of(one) == nullptr;
     });
@@ -294,8 +294,7 @@ bool Warnings::has_ended(Fault& fault, const StatusDocument& status) {
     in_doubt_.insert(fault.latest.fault);
     if (!fault.absent_since) fault.absent_since = now;
     const Duration absent = now - *fault.absent_since;
-    const bool recurs = std::ranges::count_if(ended_, [&sent](const auto& one) { return is_same_fault(one.first, sent); }) > 1;
-    return absent >= (recurs ? kAbsenceConfirmsRecurring : kAbsenceConfirms) &&
+    return absent >= (fault.recurring ? kAbsenceConfirmsRecurring : healthcheck::kAbsenceConfirms) &&
            (!fault.latest.critical || !awaits_validators(status) || absent >= kResumptionWait);
 }
 
@@ -322,7 +321,6 @@ void Warnings::add_all_clears(const StatusDocument& status, std::vector<Notifica
 std::vector<Notification> Warnings::update(const StatusDocument& status) {
     waited_ = std::exchange(waiting_, {});
     has_started_ = !status.facts.start;
-    std::erase_if(ended_, [&status](const auto& one) { return status.steady_now - one.second > kEndRemembered; });
     std::vector<Notification> messages;
     add_warnings(status, messages);
     add_all_clears(status, messages);

@@ -56,13 +56,13 @@ private:
         std::optional<SteadyTime> harmless_since{};  // of a hold: the instance on duty has not held since
         SteadyTime queued_at{};
         bool holds_only_here{false};  // of a hold, when it was last present
+        bool recurring{false};        // when it was last present
         bool repeat{false};           // a receiver has not had its warning
     };
 
     std::vector<Fault> faults_;
     std::vector<FaultId> resolved_;
     std::vector<FaultId> withdrawn_;
-    std::vector<std::pair<healthcheck::Problem, SteadyTime>> ended_;  // recently, and when each was last present
     bool has_started_{false};
     std::set<FaultId> in_doubt_;
     FaultId last_id_{0};

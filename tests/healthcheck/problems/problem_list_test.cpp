@@ -478,7 +478,29 @@ int seconds_until_due(int present, int period) {
 TEST(ProblemTimerTest, AddsUpAFaultThatComesAndGoes_WhateverItsCode) {
     EXPECT_EQ(seconds_until_due(1, 1), 61);
     EXPECT_EQ(seconds_until_due(20, 40), 128);
-    EXPECT_EQ(seconds_until_due(50, 200), 0) << "restarts of a beacon node";
+    EXPECT_THAT(seconds_until_due(50, 200), AllOf(testing::Ge(211), testing::Le(212))) << "the second restart of a node";
+    EXPECT_GT(seconds_until_due(6, 25), 0) << "no episode is long enough for its severity to settle";
+}
+
+// Whether the last of four episodes of 20 s is due.
+bool short_episodes_are_due(const Problem& problem, Duration pause) {
+    ProblemTimer timer;
+    SteadyTime now{};
+    std::vector<Problem> problems{problem};
+    for (int episode = 0; episode < 4; ++episode) {
+        timer.update({}, now += pause);
+        for (int second = 0; second < 20; ++second) timer.update(problems, now += seconds{1});
+    }
+    problems.front().expected = false;
+    timer.mark(problems);
+    return problems.front().due;
+}
+
+TEST(ProblemTimerTest, OnlyTheUnexcusedTimeOfTheLastHourAddsUp) {
+    const Problem node_down{ProblemCode::kNodeDown};
+    EXPECT_TRUE(short_episodes_are_due(node_down, std::chrono::minutes{15}));
+    EXPECT_FALSE(short_episodes_are_due(node_down, std::chrono::minutes{31}));
+    EXPECT_FALSE(short_episodes_are_due({.code = node_down.code, .rebooting = true, .expected = true}, seconds{100}));
 }
 
 }  // namespace

@@ -118,6 +118,18 @@ TEST_F(NotableEventsTest, ALastingFaultGetsOneWarningAndOneAllClear) {
     EXPECT_EQ(text, "The validators are working. Protector p3 on the witness is available again.");
 }
 
+TEST_F(NotableEventsTest, AShortFaultThatKeepsReturningGetsOneWarningAndOneAllClear) {
+    std::string all;
+    for (int episode = 0; episode < 20; ++episode) {
+        set_protector(2, false);
+        all += sent(15);
+        set_protector(2, true);
+        all += sent(105);
+    }
+    EXPECT_EQ(all, "primary warning quorum");
+    EXPECT_EQ(sent(600), "primary info quorum");
+}
+
 TEST_F(NotableEventsTest, AFaultThatGetsWorseIsReportedAgain_AndSoIsItsImprovement) {
     stop_node(secondary.status);
     EXPECT_EQ(sent(), "primary warning check");
