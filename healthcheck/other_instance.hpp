@@ -24,7 +24,7 @@ namespace holdfast::healthcheck {
 // The machine of this instance. Empty if no other instance is known, because there is then nothing to tell apart.
 [[nodiscard]] std::string own_machine_of(const StatusDocument& status);
 [[nodiscard]] std::string other_machine_of(const StatusDocument& status);
-// A pause with a time limit announces maintenance: the other instance or a spare protector may be down meanwhile.
+// A pause with a time limit announces maintenance: one machine may be down meanwhile.
 [[nodiscard]] bool in_maintenance(const StatusDocument& status);
 // Describes the other instance's hold in a chain split, if that is critical; otherwise empty.
 [[nodiscard]] std::string other_hold_of(const StatusDocument& status);

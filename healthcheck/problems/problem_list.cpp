@@ -1,6 +1,7 @@
 #include "healthcheck/problems/problem_list.hpp"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -135,13 +136,45 @@ bool has_duties(const HealthDocument& health) {
     return !keys || keys->loaded > 0 || health.configuration.key_count == 0;
 }
 
+bool work_can_explain(const Problem& problem) {
+    return row_of(problem.code).during_reboot && problem.effect < Effect::kSomeLost;
+}
+
+bool is_of_protector(const Problem& problem) { return row_of(problem.code).component == health::Component::kProtector; }
+
+// The machine that a timed pause excuses: the standby's if that has a fault, and otherwise the first that has one.
+std::string find_machine_in_maintenance(const StatusDocument& status, const std::vector<Problem>& problems) {
+    const std::string standby = status.health.on_duty ? other_machine_of(status) : own_machine_of(status);
+    std::set<std::string> machines;
+    for (const Problem& problem : problems) {
+        const bool is_on_one_machine = !problem.machine.empty() && problem.machine != kBothMachines;
+        if (work_can_explain(problem) && !problem.planned && !problem.consequence && is_on_one_machine)
+            machines.insert(problem.machine);
+    }
+    return machines.empty() || machines.contains(standby) ? standby : *machines.begin();
+}
+
+void excuse_maintenance(const StatusDocument& status, std::vector<Problem>& problems) {
+    const std::string machine = find_machine_in_maintenance(status, problems);
+    // Outside the layout of setup, any one protector may share an instance's machine.
+    const bool knows_layout = has_instance(status.machines.machine_of("p1"));
+    std::string protector;
+    for (Problem& problem : problems) {
+        if (problem.planned || !work_can_explain(problem)) continue;
+        if (is_of_protector(problem) && !knows_layout) {
+            if (protector.empty()) protector = problem.subject;
+            problem.planned = problem.subject == protector;
+        } else {
+            problem.planned = problem.machine.empty() || problem.machine == machine ||
+                              (problem.code == ProblemCode::kLinkDown && has_instance(machine));
+        }
+    }
+}
+
 void set_severity(const StatusDocument& status, Problem& problem) {
     const health::ProblemRow& row = row_of(problem.code);
     const bool loses = problem.effect >= Effect::kSomeLost;
-    if (row.during_reboot && !loses) {
-        problem.planned = problem.planned || in_maintenance(status);
-        problem.expected = problem.expected || problem.rebooting;
-    }
+    if (work_can_explain(problem) && problem.rebooting) problem.expected = true;
     const bool critical = problem.urgent || row.urgency == health::Urgency::kCritical ||
                           (row.urgency == health::Urgency::kByEffect && loses && has_duties(status.health));
     problem.severity = critical ? Severity::kCritical : Severity::kWarning;
@@ -186,6 +219,7 @@ std::vector<Problem> find_problems(const StatusDocument& status) {
     narrow_to_unexplained_machine(status, problems);
     mark_consequences(problems);
     protect_nodes_in_split(status, problems);
+    if (in_maintenance(status)) excuse_maintenance(status, problems);
     for (Problem& problem : problems) set_severity(status, problem);
     std::ranges::stable_sort(problems, {}, [](const Problem& problem) {
         const bool is_hold = row_of(problem.code).check == Check::kChainSplit;

@@ -373,6 +373,27 @@ TEST(Problems, APauseIsPlannedOnlyWithAnEnd) {
     for (const Problem& problem : find_problems(status)) EXPECT_TRUE(problem.planned);
 }
 
+TEST(Problems, ATimedPauseExcusesOneMachine) {
+    StatusDocument status = installed_status();
+    status.health.paused = true;
+    status.health.paused_until = status.now + std::chrono::hours{48};
+    const auto unexcused = [&status] {
+        std::vector<std::string> machines;
+        for (const Problem& problem : find_problems(status)) {
+            if (!problem.planned) machines.push_back(problem.machine);
+        }
+        return machines;
+    };
+    status.protectors[2].reachable = false;
+    EXPECT_THAT(unexcused(), IsEmpty());
+    status.other = OtherInstance{"secondary", false, false, false};
+    fail_checks(status, {Check::kStandby, Check::kKeymanager});
+    EXPECT_THAT(unexcused(), testing::ElementsAre("the witness"));
+    status.protectors[2].reachable = true;
+    status.protectors[1].reachable = false;
+    EXPECT_THAT(unexcused(), IsEmpty()) << "the secondary's instance and protector";
+}
+
 TEST(Problems, ExpiringCertificates) {
     StatusDocument status = some_status();
     status.certificate.expires = status.now + std::chrono::days{31};
