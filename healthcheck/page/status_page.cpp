@@ -89,8 +89,8 @@ void write_other_problems(Html& html, const StatusDocument& status) {
     std::vector<page::Problem> others;
     std::vector<page::Problem> advice;
     for (const Problem& problem : status.problems) {
-        if (problem != cause)
-            (is_advisory(problem) && !problem.consequence ? advice : others).push_back(in_words(problem, status.now));
+        if (problem == cause || (is_advisory(problem) && problem.consequence)) continue;
+        (is_advisory(problem) ? advice : others).push_back(in_words(problem, status.now));
     }
     page::write_problems(html, others, cause ? "Other problems" : "Notes");
     page::write_problems(html, advice, "Warnings", "warnings");

@@ -27,6 +27,8 @@ constexpr std::uint64_t kUsualWaitSlots = 64;
 // During a start: the time for the first responses, and for a step that shows no progress.
 constexpr Duration kFirstResponses = std::chrono::seconds{3};
 constexpr Duration kStepTime = std::chrono::seconds{30};
+// A beacon node that has returned sends its first head event within this time and two slots.
+constexpr Duration kEventStreamReturns = std::chrono::seconds{10};
 
 // Nothing while the node is healthy, or has not been judged. A fault that it reports itself explains the others.
 std::optional<Code> fault_of(const beacon::NodeState& node) {
@@ -59,10 +61,16 @@ Code common_fault(std::span<const beacon::NodeState> nodes) {
 
 void append_sentence(std::string& text, const std::string& more) { text += (text.empty() ? "" : "; ") + more; }
 
+// The error of a request already has the URL.
+std::string describe_node(const beacon::NodeState& node) {
+    const std::string url = net::redact(node.url);
+    return node.detail.find(url) == std::string::npos ? url + ": " + node.detail : node.detail;
+}
+
 std::string describe_node_faults(std::span<const beacon::NodeState> nodes) {
     std::string text;
     for (const beacon::NodeState& node : nodes) {
-        if (fault_of(node)) append_sentence(text, net::redact(node.url) + ": " + node.detail);
+        if (fault_of(node)) append_sentence(text, describe_node(node));
     }
     return text;
 }
@@ -134,6 +142,13 @@ private:
         return names.empty() ? "" : " (without " + names + ")";
     }
 
+    [[nodiscard]] bool have_nodes_just_returned() const {
+        return std::ranges::any_of(status_.health.checks, [this](const CheckState& check) {
+            return check.ok && check.is(Check::kBeaconNodes) &&
+                   status_.now - check.since < kEventStreamReturns + 2 * status_.slot_duration;
+        });
+    }
+
     void add_to_check(Problem& problem) const {
         const std::optional<Check> check = row_of(problem.code).check;
         if (check == Check::kProtectors) problem.value = list_unavailable_protectors();
@@ -141,6 +156,11 @@ private:
             append_sentence(problem.detail, describe_node_faults(status_.beacon_nodes));
         if (problem.code == Code::kUpgradeDue && facts_.upgrade_deadline)
             set_deadline(problem, "", *facts_.upgrade_deadline, status_.now);
+        if (problem.code == Code::kNoHeadEvents && have_nodes_just_returned()) {
+            problem.planned = true;
+            problem.detail = "the beacon nodes have only just become usable";
+            problem.action = row_of(Code::kPlannedWait).action;
+        }
         // Each halt needs a decision of its own.
         if (check == Check::kHalts) problem.revision = std::to_string(std::hash<std::string>{}(problem.detail));
         if (check == Check::kLockedOut) problem.expected = facts_.restart_bound_applies;
@@ -181,8 +201,7 @@ private:
         for (const beacon::NodeState& node : status_.beacon_nodes) {
             const std::optional<Code> fault = fault_of(node);
             if (!fault || status_.beacon_nodes.size() == 1) continue;
-            const std::string url = net::redact(node.url);
-            Problem& problem = add(Code::kSpareNodeDown, url + ": " + node.detail, url);
+            Problem& problem = add(Code::kSpareNodeDown, describe_node(node), net::redact(node.url));
             problem.value = row_of(*fault).sentence;
             problem.action = row_of(*fault).action;
         }
@@ -401,6 +420,11 @@ std::vector<Problem> find_check_problems(std::span<const CheckState> checks, boo
         problem.subject = check.name;
         problem.value = clock_text(*check.planned_until, now);
         problem.planned = true;
+        // Several checks report the same wait.
+        const auto first = std::ranges::find(problems, problem.value, &Problem::value);
+        if (&*first == &problem) continue;
+        first->failing = first->failing || problem.failing;
+        problems.pop_back();
     }
     return problems;
 }

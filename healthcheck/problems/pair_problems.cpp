@@ -14,6 +14,9 @@ namespace holdfast::healthcheck {
 
 namespace {
 
+// The last heartbeats of a process that has ended count as current for less than this.
+constexpr Duration kHeartbeatsOutliveProcess = std::chrono::seconds{3};
+
 class PairProblemFinder {
 public:
     PairProblemFinder(const StatusDocument& status, std::vector<Problem>& problems) : status_{status}, problems_{problems} {}
@@ -164,7 +167,8 @@ private:
 
     [[nodiscard]] bool only_link_is_broken() const {
         if (!status_.comparison.by_heartbeats) return false;
-        return status_.peer || (status_.other && status_.other->redundancy == Redundancy::kUnconfirmed);
+        if (!status_.peer) return status_.other && status_.other->redundancy == Redundancy::kUnconfirmed;
+        return !status_.peer->last_answer || status_.now - *status_.peer->last_answer > kHeartbeatsOutliveProcess;
     }
 
     [[nodiscard]] bool is_isolated() const {

@@ -65,7 +65,11 @@
     for (const cell of all) cell.tabIndex = cell === reached ? 0 : -1;
     describeSlot(chosen && chosen.isConnected ? chosen : null);
     document.title = live.dataset.title;
-    const svg = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16">${ICONS[live.dataset.mood]}</svg>`;
+    showIcon(live.dataset.mood);
+  }
+
+  function showIcon(status) {
+    const svg = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16">${ICONS[status]}</svg>`;
     const icon = document.getElementById("icon");
     const href = "data:image/svg+xml," + encodeURIComponent(svg);
     if (icon.getAttribute("href") !== href) icon.setAttribute("href", href);
@@ -110,6 +114,7 @@
     staleBanner.hidden = false;
     document.body.classList.add("old");
     document.title = "✕ no response";
+    showIcon("bad");
   }
 
   async function poll() {

@@ -53,6 +53,12 @@ TEST(StatusPage, HealthyPair) {
     EXPECT_THAT(text, Not(HasSubstr(" Problems ")));
 }
 
+TEST(StatusPage, AdviceAboutTheSetupHasNoConsequences) {
+    StatusDocument status = some_status();
+    status.facts.lacks_notifications = status.facts.lacks_ping = true;
+    EXPECT_THAT(text_of(status), testing::AllOf(HasSubstr("No notification target"), Not(HasSubstr("Consequences"))));
+}
+
 TEST(StatusPage, ReasonsAreFormattedForDisplay) {
     StatusDocument status = some_status();
     status.peer = PeerDocument{};

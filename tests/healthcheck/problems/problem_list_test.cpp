@@ -394,6 +394,40 @@ TEST(Problems, ATimedPauseExcusesOneMachine) {
     EXPECT_THAT(unexcused(), IsEmpty()) << "the secondary's instance and protector";
 }
 
+TEST(Problems, ANodeThatHasJustReturnedBlamesNoProxy) {
+    StatusDocument status = installed_status();
+    fail_checks(status, {Check::kHeadEvents});
+    status.health.checks.push_back({"beacon_nodes", true, status.now - seconds{5}, ""});
+    EXPECT_TRUE(only(status).planned);
+    EXPECT_THAT(only(status).detail + action_of(only(status)), Not(HasSubstr("proxy")));
+    status.now += seconds{60};
+    EXPECT_THAT(action_of(only(status)), HasSubstr("proxy"));
+}
+
+TEST(Problems, TheLastHeartbeatsOfAKilledPrimaryAreNoBrokenLink) {
+    StatusDocument status = InstalledPair{}.secondary;
+    status.other = OtherInstance{"primary", false, false, false};
+    status.comparison.by_heartbeats = true;
+    status.peer.emplace().last_answer = status.now - seconds{1};
+    EXPECT_EQ(only(status).code, ProblemCode::kInstanceDown);
+    status.now += seconds{5};
+    EXPECT_EQ(only(status).code, ProblemCode::kLinkDown);
+}
+
+TEST(Problems, AWaitThatTwoChecksReportIsListedOnce) {
+    StatusDocument status = installed_status();
+    status.health.checks = {{"doppelganger", true, status.now, ""}, {"missed_attestations", false, status.now, ""}};
+    for (CheckState& check : status.health.checks) check.planned_until = status.now + seconds{600};
+    EXPECT_THAT(find_problems(status), SizeIs(1));
+}
+
+TEST(Problems, ANodesErrorHasItsUrlOnce) {
+    StatusDocument status = installed_status();
+    status.beacon_nodes.front().detail = "GET http://127.0.0.1:5052/eth/v1/node/syncing: connection refused";
+    stop_node(status);
+    EXPECT_EQ(only(status).detail, "why; " + status.beacon_nodes.front().detail);
+}
+
 TEST(Problems, ExpiringCertificates) {
     StatusDocument status = some_status();
     status.certificate.expires = status.now + std::chrono::days{31};
