@@ -5,6 +5,7 @@
 
 #include "healthcheck/document_forms.hpp"
 #include "healthcheck/operator_overrides.hpp"
+#include "healthcheck/page/wording.hpp"
 #include "shared/base/json_fields.hpp"
 #include "shared/base/time_text.hpp"
 
@@ -124,11 +125,8 @@ constexpr json::Object kHealthJson{health_fields, health_rules("the health docum
 
 // What it says of itself, in one line.
 std::string summary(const HealthDocument& document) {
-    // A reason such as "fenced by generation 2" already names the state.
-    const bool names_state = document.reason.starts_with(document.state + " by ");
-    std::string text = document.instance + " is " + (names_state ? document.reason : document.state);
-    if (document.drained) text += " and drained";
-    if (!names_state && !document.reason.empty()) text += " (" + document.reason + ")";
+    std::string text = document.instance + (document.drained ? " has handed over" : " is " + plain_state(document.state));
+    if (!document.reason.empty()) text += " (" + document.reason + ")";
     for (const CheckState& check : document.checks) {
         if (!check.ok) text += "; " + check.name + ": " + check.detail;
     }

@@ -134,7 +134,7 @@ void Role::on_drained(SteadyTime now) {
     if (!draining() || drained_) return;
     drained_ = true;
     handover_until_ = now + options_.times.handover_timeout;
-    reason_ += fmt::format("; drained, {} may take over", names().peer);
+    reason_ += fmt::format("; its last duties are done, {} may take over", names().peer);
     apply_rules(now);
 }
 

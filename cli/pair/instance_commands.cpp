@@ -51,7 +51,7 @@ int print_outcome(bool done, const std::string& message) {
 }
 
 int fail_with(const char* program, bool json, const std::string& message) {
-    return json ? print_outcome(false, message) : fail(program, healthcheck::plain_text(message));
+    return json ? print_outcome(false, message) : fail(program, message);
 }
 
 void declare_json(OptionSet& set, bool& json) {
@@ -74,7 +74,7 @@ public:
         Screen screen;
         char since[32];
         std::snprintf(since, sizeof since, "+%.1f s  ", to_ms(elapsed()) / 1000);
-        screen.line(clock_text(client_.clock().now(), client_.clock().now()) + "  " + since + healthcheck::plain_text(text));
+        screen.line(clock_text(client_.clock().now(), client_.clock().now()) + "  " + since + text);
         print_text(screen.text(false));
     }
     // The exit codes.

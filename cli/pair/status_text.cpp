@@ -104,7 +104,7 @@ void show_self(Screen& screen, const SeenInstance& instance, WallTime now, bool 
     const HealthDocument& health = status.health;
     const bool active = health.on_duty && health.rules_state == "on_duty";
     const std::string state = active ? "active since " + clock_text(health.since, now) : healthcheck::plain_state(health);
-    screen.line(health.instance + ": " + state + ": " + healthcheck::plain_text(health.reason), Tone::kHead);
+    screen.line(health.instance + ": " + state + ": " + health.reason, Tone::kHead);
     if (!instance.problem.empty()) {
         screen.line("! " + instance.problem, Tone::kBad);
         screen.line("! showing its last known status, from " + clock_text(instance.last_answer, now), Tone::kBad);

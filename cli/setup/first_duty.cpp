@@ -4,7 +4,6 @@
 
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/status_text.hpp"
-#include "healthcheck/page/wording.hpp"
 #include "shared/base/config.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/output.hpp"
@@ -84,8 +83,7 @@ InstanceProgress readiness_of(const InstanceStatus& status) {
         const std::string action = text_in(part(status.all, "verdict"), "action");
         return {"ready to take over if the other instance fails" + (action.empty() ? "" : ". Action: " + action), true};
     }
-    return {"not ready yet (" + healthcheck::plain_text(health.why_not_ready.empty() ? health.reason : health.why_not_ready) +
-            ")"};
+    return {"not ready yet (" + (health.why_not_ready.empty() ? health.reason : health.why_not_ready) + ")"};
 }
 
 Result<void> follow_instance(const DutyWait& wait, InstanceProgress (*progress_of)(const InstanceStatus&)) {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "healthcheck/page/wording.hpp"
 #include "shared/page/number_text.hpp"
 
 namespace holdfast::healthcheck {
@@ -39,7 +38,7 @@ std::string duties_text(std::size_t count, duties::DutyKind duty) {
 }
 
 std::string why_text(duties::MissedReason reason, const std::string& detail) {
-    return std::string{text_of(reason).summary} + (detail.empty() ? "" : " (" + plain_text(detail) + ")");
+    return std::string{text_of(reason).summary} + (detail.empty() ? "" : " (" + detail + ")");
 }
 
 }  // namespace holdfast::healthcheck

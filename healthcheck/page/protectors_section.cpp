@@ -5,7 +5,6 @@
 #include <string>
 #include <utility>
 
-#include "healthcheck/page/wording.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/page/number_text.hpp"
 
@@ -43,7 +42,7 @@ void write_protector(Html& html, const MemberStatus& member, WallTime now, const
         html.element("td", {{"class", "number"}},
                      member.reachable && member.last_answer ? page::ms_text(to_ms(member.last_latency)) : "");
         html.element("td", {{"class", "number less"}}, std::to_string(member.refused));
-        html.element("td", {{"class", good ? "wide less" : "wide"}}, plain_text(member.detail));
+        html.element("td", {{"class", good ? "wide less" : "wide"}}, member.detail);
     });
 }
 

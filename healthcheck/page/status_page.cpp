@@ -66,7 +66,7 @@ std::string reason_text(const StatusDocument& status, std::string why) {
         why.replace(begin, kTime.size(), clock);
         at = begin + clock.size() - 1;
     }
-    return plain_text(std::move(why));
+    return why;
 }
 
 void write_cause(Html& html, const page::Problem& cause) {
@@ -181,7 +181,7 @@ void write_check_rows(Html& html, const StatusDocument& status, bool passing) {
                     html.element("th", {{"scope", "row"}}, code_text(check.name));
                     html.element("td", {}, [&] { page::write_mark(html, check.ok, check.ok ? "ok" : "failing"); });
                     html.element("td", {{"class", "number faint less"}}, clock_text(check.since, status.now));
-                    html.element("td", {{"class", "wide"}}, plain_text(check.detail));
+                    html.element("td", {{"class", "wide"}}, check.detail);
                 });
             }
         });

@@ -1,4 +1,4 @@
-// Plain words for the operator. JSON and logs keep the protocol's terms, and so do the texts of other releases. Pure.
+// Plain words for the operator. The states in JSON keep the protocol's terms. Pure.
 #pragma once
 
 #include <string>
@@ -12,8 +12,6 @@ namespace holdfast::healthcheck {
 [[nodiscard]] std::string plain_state(std::string_view rules_state);
 // The same, but a standby that could not take over is "not ready".
 [[nodiscard]] std::string plain_state(const HealthDocument& health);
-// Replaces the protocol's terms in a reason or a detail.
-[[nodiscard]] std::string plain_text(std::string text);
 
 [[nodiscard]] std::string as_sentence_start(std::string text);
 // Lower-cases the first letter, unless it begins an acronym or the name Holdfast.

@@ -99,7 +99,7 @@ std::string end_of(const Problem& problem) {
 page::Problem in_words(const Problem& problem, WallTime now) {
     return {.urgent = problem.severity == health::Severity::kCritical,
             .what = title_of(problem),
-            .detail = plain_text(problem.detail),
+            .detail = problem.detail,
             .advice = action_of(problem),
             .since = problem.since ? clock_text(*problem.since, now) : "",
             .id = id_of(problem),

@@ -94,11 +94,11 @@ std::string Commands::answer(Command command) const {
     const bool primary = part_ == Part::kPrimary;
     const std::string alone = primary ? "; a secondary applies it at its next poll" : "";
     switch (command) {
-        case Command::kFailover: return "the primary drains, then the secondary takes duty";
+        case Command::kFailover: return "the primary finishes its duties, then the secondary takes duty";
         case Command::kForceFailover: return "the secondary takes duty now";
         case Command::kFailback:
             return primary ? "the primary has requested duty; the secondary hands it back at its next poll"
-                           : "the secondary drains, then the primary takes duty";
+                           : "the secondary finishes its duties, then the primary takes duty";
         case Command::kForceFailback: return "the primary takes duty now";
         case Command::kPause: {
             const auto& until = driver_.coordinator().operator_overrides().paused_until;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "shared/protection/reports/replacement_text.hpp"
 #include "shared/validator/split/split_watch.hpp"
 
 namespace holdfast::instance {
@@ -38,7 +39,7 @@ healthcheck::DrainView EngineDuty::drain_view() const {
 std::optional<std::string> EngineDuty::fenced_by() const {
     const std::optional<protection::Tenure> higher = quorum_.fenced_by();
     if (!higher) return std::nullopt;
-    return "fenced by " + protection::describe(*higher);
+    return protection::describe_replacement(*higher);
 }
 
 Task<healthcheck::Sight> EngineDuty::look(SteadyTime deadline) {

@@ -43,7 +43,6 @@ std::string effect_sentence(const StatusDocument& status) { return headline_of(s
 
 std::string as_sentence(std::string text) {
     if (!text.ends_with('.')) text += '.';
-    text = healthcheck::plain_text(std::move(text));
     // It may begin with a name, such as operator/admin.
     const bool is_word = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz") == text.find(' ');
     return is_word ? healthcheck::as_sentence_start(std::move(text)) : text;
@@ -78,7 +77,7 @@ Notification warning_message(const Problem& problem, const StatusDocument& statu
     message.effect += ".";
     message.text = title_of(problem) + ". " + action_of(problem);
     if (row_of(problem.code).needs_detail && !problem.detail.empty())
-        message.text += " Detail: " + shortened(healthcheck::plain_text(problem.detail), kDetailMax);
+        message.text += " Detail: " + shortened(problem.detail, kDetailMax);
     message.title = title_of(problem);
     message.since = problem.since.value_or(status.now - row_of(problem.code).delay);
     return message;

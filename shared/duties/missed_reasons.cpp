@@ -35,7 +35,7 @@ constexpr std::array kReasons{
                      "lifted, or the protectors were restarted, while the chain was not finalizing, and you are sure that the "
                      "records are complete, run `holdfast protection complete`."},
     MissedReasonText{MissedReason::kFenced, "fenced", "another instance has gone on duty",
-                     "A quorum of protectors has granted a higher generation to another instance, so this instance has "
+                     "A quorum of protectors has granted duty to another instance, so this instance has "
                      "stopped signing. This is normal during a failover. The log and `/healthz` name the instance that is "
                      "on duty."},
     MissedReasonText{MissedReason::kNotAdoptable, "not_adoptable",

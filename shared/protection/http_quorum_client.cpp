@@ -413,7 +413,7 @@ Error HttpQuorumClient::acquire_failure(const AcquireRun& run) const {
     if (run.machine.state() == Acquisition::State::kLost) {
         return failure(ErrorCode::kRefused, "another instance went on duty: " + describe(run.machine.highest()));
     }
-    std::string text = "fewer than " + std::to_string(quorum()) + " protectors promised a new generation:";
+    std::string text = "fewer than " + std::to_string(quorum()) + " protectors agreed to the takeover:";
     const char* separator = " ";
     for (const MemberPtr& member : members_) {
         const std::string& why = member->last_failure();
@@ -441,7 +441,7 @@ Task<Result<RecordsAnswer>> HttpQuorumClient::promised_records(MemberPtr member,
     }
     auto records = co_await member->records(target, deadline);
     if (records && records.value().head.tenure.generation < head.generation) {
-        records = failure(ErrorCode::kUnavailable, "it has not promised generation " + std::to_string(head.generation));
+        records = failure(ErrorCode::kUnavailable, "it has not agreed to takeover " + std::to_string(head.generation));
     }
     co_return records;
 }

@@ -335,7 +335,8 @@ Result<StatusAnswer> QuorumMember::take_status(const Result<std::string>& text) 
     status_.slot = said.slot;
     status_.slot_reported_at = clock_.steady();
     status_.twin = said.twin;
-    status_.detail = said.version + ", " + said.state + (said.detail.empty() ? "" : ": " + said.detail);
+    status_.detail = said.version + ", " + (said.state == "voting" ? "available" : said.state) +
+                     (said.detail.empty() ? "" : ": " + said.detail);
     return answer;
 }
 

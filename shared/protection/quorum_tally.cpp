@@ -5,6 +5,7 @@
 
 #include "shared/base/assert.hpp"
 #include "shared/protection/quorum_overlap.hpp"
+#include "shared/protection/reports/replacement_text.hpp"
 #include "shared/protection/rules.hpp"
 
 namespace holdfast::protection {
@@ -16,7 +17,7 @@ std::string of(std::size_t quorum, std::size_t members) { return std::to_string(
 bool lasts(const Verdict& verdict) { return verdict.outcome == Outcome::kRefused && verdict.reason != Reason::kNotVoting; }
 
 std::string describe_verdict(const Verdict& verdict, const Tenure& tenure, const QuorumTally::Explain& sentence) {
-    if (verdict.reason == Reason::kFenced) return "fenced by " + describe(tenure);
+    if (verdict.reason == Reason::kFenced) return describe_replacement(tenure);
     std::string text{to_string(verdict.outcome)};
     const std::string why = verdict.yes() ? "" : sentence(verdict);
     if (!why.empty()) text += " (" + why + ")";

@@ -134,7 +134,7 @@ std::string_view to_string(Outcome outcome) {
 namespace {
 
 constexpr const char* kMayBeMissing =
-    " is not above the floor up to which records may be missing after an import, a lift, or a protector's start";
+    " is not above the point up to which records may be missing after an import, a lift, or a protector's start";
 
 // Reasons that have nothing to do with what the message says.
 std::string explain_common(Reason reason) {
@@ -142,7 +142,7 @@ std::string explain_common(Reason reason) {
         case Reason::kHalted: return "this validator is halted until an operator lifts the halt";
         case Reason::kUnknownValidator:
             return "this validator is neither imported nor enrolled, and the cluster refuses unknown ones";
-        case Reason::kFenced: return "a higher generation is in force";
+        case Reason::kFenced: return "another instance is on duty";
         case Reason::kWrongMode:
             return "the generation does not match the cluster's mode (fenced or shared), or is far above the one in force";
         case Reason::kNotVoting: return "this protector is currently unavailable";

@@ -271,7 +271,7 @@ class Handovers(InstanceTest):
 
         def on_command(_):
             begun.append(fake.polls)
-            return 200, "the primary drains, then the secondary takes duty"
+            return 200, "the primary finishes its duties, then the secondary takes duty"
 
         def on_poll(_):
             if begun:

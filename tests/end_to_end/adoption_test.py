@@ -148,7 +148,7 @@ class Adoption(RigTest):
         old.process.resume()
         health = wait_until(lambda: (old.health() or {}).get("state") == "fenced" and old.health(), TIMEOUT, "the old one to be fenced")
         self.assertFalse(health["on_duty"])
-        self.assertRegex(health["reason"], r"fenced by generation \d+, held by successor since 20")
+        self.assertRegex(health["reason"], r"replaced by successor")
         first = self.next_slot() + 1
         self.assert_all_right([first, first + 1], "with a fenced primary beside it,")
         self.assertEqual(old.process.stop(), 0)

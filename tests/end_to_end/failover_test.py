@@ -116,7 +116,7 @@ class Failover(RigTest):
         self.pair.wait_primary_standby(TIMEOUT)
         self.primary.must("failback", "--force")
         self.secondary.wait_state(ARMED, timeout=TIMEOUT)
-        self.assertRegex(str(moves(self.secondary.status())[-2:]), r"fenced by generation \d")
+        self.assertRegex(str(moves(self.secondary.status())[-2:]), r"replaced by primary")
         self.primary.wait_state("on_duty", timeout=TIMEOUT)
         wait_until(lambda: self.pair.on_duty() == [self.primary], TIMEOUT, "only the primary to be on duty")
         self.assert_none_missed(first)

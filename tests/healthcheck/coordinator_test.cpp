@@ -397,8 +397,8 @@ TEST(PollSummary, NamesTheFencedStateOnce) {
     HealthDocument health;
     health.instance = "primary";
     health.state = "fenced";
-    health.reason = "fenced by generation 2";
-    EXPECT_EQ(poll_of(health).sentence, "primary is fenced by generation 2");
+    health.reason = "replaced by secondary";
+    EXPECT_EQ(poll_of(health).sentence, "primary is off duty (replaced by secondary)");
 }
 
 TEST_F(CoordinatorTest, MalformedOverrides_AreRejected) {

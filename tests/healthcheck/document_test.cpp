@@ -244,12 +244,12 @@ TEST(PollOf, Table) {
 
 TEST(PollOf, Sentence_SaysWhatItIsAndWhatIsBad) {
     EXPECT_EQ(poll_of(some_health()).sentence,
-              "primary is on_duty (nobody else was heard on duty); duty_loop: hangs \"since\"\n");
+              "primary is on duty (nobody else was heard on duty); duty_loop: hangs \"since\"\n");
     HealthDocument document;
     document.instance = "p";
     document.state = "draining";
     document.drained = true;
-    EXPECT_EQ(poll_of(document).sentence, "p is draining and drained");
+    EXPECT_EQ(poll_of(document).sentence, "p has handed over");
 }
 
 }  // namespace

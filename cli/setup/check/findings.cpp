@@ -5,7 +5,6 @@
 #include <string_view>
 
 #include "cli/screen.hpp"
-#include "healthcheck/page/wording.hpp"
 #include "shared/base/text.hpp"
 
 namespace holdfast::cli {
@@ -35,8 +34,7 @@ std::string Findings::text() const {
     for (const std::string_view grade : std::array<std::string_view, 4>{"ok", "note", "WRONG", "effect"}) {
         for (const Finding& finding : all_) {
             if (finding.grade != grade) continue;
-            screen.line(std::string{grade} + std::string(kGradeWidth - grade.size(), ' ') +
-                        healthcheck::plain_text(finding.what));
+            screen.line(std::string{grade} + std::string(kGradeWidth - grade.size(), ' ') + finding.what);
             if (!finding.remedy.empty()) screen.line(std::string(kGradeWidth, ' ') + "-> " + finding.remedy);
         }
     }
@@ -49,7 +47,7 @@ std::string Findings::last_line() const {
     std::size_t count = 0;
     std::string warnings;
     for (const Finding& finding : all_) {
-        if (finding.is_warning) warnings += (count++ == 0 ? "" : "; ") + summary_of(healthcheck::plain_text(finding.what));
+        if (finding.is_warning) warnings += (count++ == 0 ? "" : "; ") + summary_of(finding.what);
     }
     const std::size_t failures = failure_count();
     const std::string result = failures == 0 ? summary_ : count_text(failures, "problem") + " found.";

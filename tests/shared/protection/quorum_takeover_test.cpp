@@ -122,7 +122,7 @@ TEST_F(QuorumTakeoverTest, Fenced_IsKnownAndAcquireEndsIt) {
     EXPECT_THAT(decision.approvals, IsEmpty());
     ASSERT_THAT(decision.denials, SizeIs(2));
     EXPECT_EQ(decision.denials[0].kind, Denial::Kind::kFenced);
-    EXPECT_THAT(decision.denials[0].reason, HasSubstr("fenced by generation 2, held by secondary"));
+    EXPECT_THAT(decision.denials[0].reason, HasSubstr("replaced by secondary"));
     ASSERT_TRUE(client->fenced_by());
     EXPECT_EQ(client->fenced_by()->holder, "secondary");
     EXPECT_EQ(client->members()[0].fenced, 2U);
@@ -301,7 +301,7 @@ TEST_F(QuorumTakeoverTest, Refresh_SaysWhoIsThere) {
     time.advance(seconds{1});
     const auto members = client->members();
     EXPECT_TRUE(members[0].votes());
-    EXPECT_EQ(members[0].detail, "v1, voting");
+    EXPECT_EQ(members[0].detail, "v1, available");
     EXPECT_EQ(members[0].last_latency, milliseconds{1});
     EXPECT_FALSE(members[1].reachable);
     EXPECT_FALSE(members[2].reachable);

@@ -70,7 +70,7 @@ TEST_F(QuorumTallyTest, TwoFenced_KeyIsFenced) {
     static_cast<void>(tally.on_answer(1, say({kNo, kNo}, Reason::kFenced), tenure));
     EXPECT_TRUE(tally.fenced(0));
     EXPECT_TRUE(tally.refused(0));
-    EXPECT_THAT(tally.explain(0, because), HasSubstr("p1: fenced by generation 7, held by secondary since "));
+    EXPECT_THAT(tally.explain(0, because), HasSubstr("p1: replaced by secondary"));
 }
 
 TEST_F(QuorumTallyTest, OneFencedAndOneRefusal_IsRefusedOnly) {
