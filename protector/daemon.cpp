@@ -295,7 +295,7 @@ net::HttpResponse Daemon::readiness() const {
 
 page::Content Daemon::make_page() const {
     if (!service_) return starting_page(options_.node_id, waiting_detail());
-    return protector_page({service_->status(), service_->heard(), peers_->seen(), clock_.now()});
+    return protector_page({service_->status(), service_->heard(), peers_->seen(), options_.cluster.quorum, clock_.now()});
 }
 
 // Written by `holdfast setup renew`. It has no secrets, and its readers verify every certificate.

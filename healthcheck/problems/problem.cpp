@@ -5,6 +5,7 @@
 #include "healthcheck/page/machines.hpp"
 #include "healthcheck/page/wording.hpp"
 #include "shared/base/time_text.hpp"
+#include "shared/health/problem_text.hpp"
 #include "shared/health/problems.hpp"
 #include "shared/page/components.hpp"
 
@@ -14,24 +15,8 @@ namespace {
 
 using health::Component;
 
-// One pass, so that a field's own text is never taken for a placeholder.
 std::string fill_in(std::string_view text, const Problem& problem) {
-    std::string filled;
-    for (std::size_t open = text.find('{'); open != std::string_view::npos; open = text.find('{')) {
-        const std::string_view name = text.substr(open + 1, text.find('}') - open - 1);
-        filled += text.substr(0, open);
-        text.remove_prefix(open + name.size() + 2);
-        if (name != "machine") {
-            filled += name == "subject" ? problem.subject : problem.value;
-        } else if (!problem.machine.empty() && problem.machine != problem.subject) {
-            filled += problem.machine;
-        } else if (filled.ends_with(" on ")) {
-            filled.resize(filled.size() - std::string_view{" on "}.size());
-        } else {
-            filled += "the machine";
-        }
-    }
-    return filled.append(text);
+    return health::fill_in(text, {problem.machine, problem.subject, problem.value});
 }
 
 std::string with_machine(std::string_view text, const Problem& problem) {

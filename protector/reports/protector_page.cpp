@@ -1,8 +1,12 @@
 #include "protector/reports/protector_page.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <functional>
+#include <utility>
 
+#include "shared/health/problem_text.hpp"
+#include "shared/health/problems.hpp"
 #include "shared/page/components.hpp"
 #include "shared/page/html.hpp"
 #include "shared/page/number_text.hpp"
@@ -11,6 +15,7 @@ namespace holdfast::protector {
 
 namespace {
 
+using health::ProblemCode;
 using page::Html;
 using page::PageStatus;
 using page::Problem;
@@ -25,50 +30,77 @@ std::optional<WallTime> time_of(const std::optional<std::int64_t>& unix_seconds)
     return WallTime{std::chrono::seconds{*unix_seconds}};
 }
 
+bool is_present(const Heard& heard) { return !heard.closed && heard.age < kHeartbeatRecent; }
+
+// Null if none is heard.
+const Heard* find_on_duty(const ProtectorView& view) {
+    const Heard* found = nullptr;
+    for (const Heard& heard : view.instances) {
+        if (is_present(heard) && heard.beat.on_duty && (found == nullptr || heard.beat.well)) found = &heard;
+    }
+    return found;
+}
+
+// A healthy instance on duty has a quorum, even if this protector reaches none.
+bool lacks_quorum(const ProtectorView& view) {
+    const Heard* on_duty = find_on_duty(view);
+    const bool decides = view.status.state == "voting" || view.status.state == "rejoining";
+    const auto available = std::ranges::count(view.peers, true, &PeerSeen::answers) + (decides ? 1 : 0);
+    return std::cmp_less(available, view.quorum) && (on_duty == nullptr || !on_duty->beat.well);
+}
+
+Problem& add_row(std::vector<Problem>& problems, ProblemCode code, std::string_view subject = {}, std::string detail = {}) {
+    const health::ProblemRow& row = row_of(code);
+    std::string what = health::fill_in(row.sentence, {.subject = subject});
+    what.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(what.front())));
+    const bool urgent = row.urgency == health::Urgency::kCritical || row.effect >= health::Effect::kSomeLost;
+    return problems.emplace_back(
+        Problem{urgent, std::move(what), std::move(detail), health::fill_in(row.action, {.subject = subject}), {}});
+}
+
+// The table's action is for the other machines, which do not know why it is unavailable.
+std::string advise_on_state(const StatusAnswer& status) {
+    if (status.state == "stale") {
+        return status.twin.empty() ? "Stop the protector, move its data directory away, and start it once with --rejoin."
+                                   : "If this machine was replaced, stop this protector permanently.";
+    }
+    if (status.state == "stalled") return "Check the disk. Do not stop another protector meanwhile.";
+    return status.state == "rejoining" && !status.locked_out ? "No action needed: the wait ends automatically."
+                                                             : "Start the other protectors: this one is waiting for them.";
+}
+
+void add_instance_problems(const ProtectorView& view, std::vector<Problem>& problems) {
+    const Heard* on_duty = find_on_duty(view);
+    const bool was_used = !view.instances.empty() || view.status.tenure.generation > 0;
+    if (on_duty == nullptr && was_used) add_row(problems, ProblemCode::kNoInstanceHeard);
+    if (on_duty != nullptr && !on_duty->beat.well) add_row(problems, ProblemCode::kUnhealthyOnDuty, on_duty->beat.instance);
+    for (const Heard& heard : view.instances) {
+        if (heard.twins) add_row(problems, ProblemCode::kDuplicateInstance, {}, "Its name is " + heard.beat.instance + ".");
+    }
+    if (view.status.halted == 0) return;
+    const std::string count = "Halted: " + page::count_text(view.status.halted, "validator") + ".";
+    // A key that was moved to another client stays halted, and only an instance knows whether it is still loaded.
+    add_row(problems, ProblemCode::kHalted, {}, count).urgent = false;
+}
+
 std::vector<Problem> find_problems(const ProtectorView& view) {
     const StatusAnswer& status = view.status;
     std::vector<Problem> problems;
-    if (status.state == "stale") {
-        problems.push_back({true,
-                            "The database is an old copy",
-                            status.detail,
-                            status.twin.empty()
-                                ? "Stop the protector, move its data directory away, and start it once with --rejoin."
-                                : "If this machine was replaced, stop this protector permanently.",
-                            {}});
-    } else if (status.state == "stalled") {
-        problems.push_back(
-            {true, "Records cannot be stored", status.detail, "Check the disk. Do not stop another protector meanwhile.", {}});
-    } else if (status.state != "voting") {
-        problems.push_back({false,
-                            "This protector is " + status.state,
-                            status.detail,
-                            status.state == "rejoining" && !status.locked_out
-                                ? "No action needed: the wait ends automatically."
-                                : "Start the other protectors: this one is waiting for them.",
-                            {}});
+    if (lacks_quorum(view))
+        add_row(problems, ProblemCode::kNoQuorum, {}, "Signing has stopped, unless only this protector is cut off.");
+    if (status.state != "voting") {
+        Problem& problem = add_row(problems, ProblemCode::kProtectorUnavailable, status.node, status.detail);
+        problem.urgent = status.state == "stale" || status.state == "stalled";
+        problem.advice = advise_on_state(status);
     } else if (!status.twin.empty()) {
-        problems.push_back({true,
-                            "Another machine uses this protector's name",
-                            "The other one is " + status.twin + ".",
-                            "Permanently stop the one that was replaced.",
-                            {}});
+        add_row(problems, ProblemCode::kDuplicateProtector, status.node, "The other one is " + status.twin + ".");
     }
+    add_instance_problems(view, problems);
     for (const PeerSeen& peer : view.peers) {
-        if (peer.answers) continue;
-        problems.push_back({false,
-                            "Protector " + peer.name + " does not respond",
-                            {},
-                            "Start it, or check the network connection to it.",
-                            {}});
+        if (!peer.answers) add_row(problems, ProblemCode::kProtectorDown, peer.name);
     }
-    if (!status.certificate_problem.empty()) {
-        problems.push_back({false,
-                            "The certificate files cannot be used",
-                            status.certificate_problem,
-                            "The previous ones remain in use. Fix the error above.",
-                            {}});
-    }
+    if (!status.certificate_problem.empty())
+        add_row(problems, ProblemCode::kCertificateUnusable, {}, status.certificate_problem);
     page::add_expiry_problem(problems, "This protector's certificate", time_of(status.certificate_expires), view.now,
                              "Run holdfast setup renew on this machine.");
     page::add_expiry_problem(problems, "The cluster's CA", time_of(status.ca_expires), view.now,
@@ -91,24 +123,20 @@ void write_instances(Html& html, const ProtectorView& view) {
             std::vector<Heard> instances = view.instances;
             std::ranges::sort(instances, {}, [](const Heard& heard) { return heard.beat.instance; });
             for (const Heard& heard : instances) {
-                const bool present = !heard.closed && heard.age < kHeartbeatRecent;
+                const bool present = is_present(heard);
                 const bool on_duty = present && heard.beat.on_duty;
                 std::string state_text = present ? "Standing by" : "No heartbeat";
                 if (present && !heard.beat.well) state_text = "Not ready";
                 if (on_duty) state_text = heard.beat.well ? "On duty" : "On duty, unhealthy";
-                const bool good = present && heard.beat.well;
-                html.element("li",
-                             {{"class", on_duty ? "duty"
-                                        : good  ? "ready"
-                                                : "away"}},
-                             [&] {
-                                 html.element("span", {{"class", "name"}}, heard.beat.instance);
-                                 html.element("strong", {}, state_text);
-                                 html.element("p", {},
-                                              "last seen " + page::age_text(heard.age) + " ago" +
-                                                  (heard.closed ? "; its connection is closed" : "") +
-                                                  (heard.twins ? "; two processes have this name" : ""));
-                             });
+                const char* good_class = on_duty ? "duty" : "ready";
+                html.element("li", {{"class", present && heard.beat.well ? good_class : "away"}}, [&] {
+                    html.element("span", {{"class", "name"}}, heard.beat.instance);
+                    html.element("strong", {}, state_text);
+                    html.element("p", {},
+                                 "last seen " + page::age_text(heard.age) + " ago" +
+                                     (heard.closed ? "; its connection is closed" : "") +
+                                     (heard.twins ? "; two processes have this name" : ""));
+                });
             }
         });
     });
@@ -169,6 +197,7 @@ page::Content protector_page(const ProtectorView& view) {
         std::string title = votes ? "Available" : "Unavailable: " + status.state;
         if (problems.empty()) title += ", no problems";
         if (votes && !problems.empty()) title += ", with " + page::count_text(problems.size(), "problem");
+        if (lacks_quorum(view)) title = "Signing has stopped: no quorum";
         write_headline(html, title, "Running for " + page::age_text(std::chrono::seconds{status.uptime_seconds}) + ".");
         page::write_problems(html, problems);
         write_instances(html, view);

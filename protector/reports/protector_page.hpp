@@ -1,6 +1,7 @@
 // A protector's status page: the content of GET /v1/status, its instances and peers, and its problems with remedies. Pure.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,7 @@ struct ProtectorView {
     protection::StatusAnswer status;
     std::vector<protection::Heard> instances;  // most recent heartbeat first
     std::vector<PeerSeen> peers;
+    std::size_t quorum{0};
     WallTime now;
 };
 

@@ -1,1 +1,1 @@
-holdfast_module(health SOURCES checks.cpp problems.cpp LINKS base)
+holdfast_module(health SOURCES checks.cpp problem_text.cpp problems.cpp LINKS base)

@@ -97,6 +97,8 @@ enum class ProblemCode : std::uint8_t {
     kDataDirReadOnly,
     kFewerKeys,
     kStandbyNotReady,
+    kNoInstanceHeard,
+    kUnhealthyOnDuty,
     kProtectorDown,
     kProtectorLinkDown,
     kProtectorUnavailable,

@@ -158,7 +158,7 @@ class Page(PageTest):
         self.open(self.protectors[0])
         self.wait_text("Available, no problems")
         self.kill(self.protectors[3])
-        self.wait_text("Protector p4 does not respond")
+        self.wait_text("Protector p4 is unreachable")
         self.assert_no_barriers()
         with self.virtual_time():
             self.protectors[3].restart()

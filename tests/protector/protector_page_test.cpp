@@ -22,6 +22,7 @@ ProtectorView some_view() {
     view.instances = {{{"alpha", 7, true, true}, seconds{1}, false, false},
                       {{"beta", 7, false, true}, seconds{1}, false, false}};
     view.peers = {{"p2", true}};
+    view.quorum = 2;
     return view;
 }
 
@@ -32,6 +33,39 @@ TEST(ProtectorPage, Healthy) {
                               "held by alpha, for 10 min", "for 64 validators", ">reachable<"}) {
         EXPECT_THAT(content.html, HasSubstr(words));
     }
+}
+
+TEST(ProtectorPage, NoInstanceOnDuty) {
+    ProtectorView view = some_view();
+    for (protection::Heard& heard : view.instances) heard.closed = true;
+    EXPECT_EQ(protector_page(view).overall_status, PageStatus::kBad);
+    EXPECT_THAT(protector_page(view).html, HasSubstr("This protector hears no instance on duty"));
+    view.instances.clear();
+    EXPECT_EQ(protector_page(view).overall_status, PageStatus::kBad) << "it has restarted since";
+    view.status.tenure = {};
+    EXPECT_EQ(protector_page(view).overall_status, PageStatus::kGood) << "a new cluster";
+}
+
+TEST(ProtectorPage, UnhealthyInstanceOnDuty) {
+    ProtectorView view = some_view();
+    view.instances[0].beat.well = false;
+    EXPECT_EQ(protector_page(view).overall_status, PageStatus::kBad);
+    EXPECT_THAT(protector_page(view).html, Not(HasSubstr("class=\"duty\"")));
+}
+
+TEST(ProtectorPage, HaltedKey) {
+    ProtectorView view = some_view();
+    view.status.halted = 1;
+    EXPECT_EQ(protector_page(view).overall_status, PageStatus::kNotice);
+    EXPECT_THAT(protector_page(view).html, HasSubstr("Validators are halted"));
+}
+
+TEST(ProtectorPage, LostQuorum) {
+    ProtectorView view = some_view();
+    view.peers[0].answers = false;
+    EXPECT_THAT(protector_page(view).html, Not(HasSubstr("Signing has stopped"))) << "the instance on duty has a quorum";
+    view.instances[0].beat.well = false;
+    EXPECT_THAT(protector_page(view).html, HasSubstr("<h1>Signing has stopped"));
 }
 
 TEST(ProtectorPage, StaleDatabase) {

@@ -5,8 +5,8 @@ import re
 # The pair, from the bottom up (docs/develop/architecture.md). A folder may use only those listed before it, and so no product.
 INSTANCE = [f"instance/{layer}" for layer in ("process", "notify", "config", "nodes", "alarms", "keymanager", "signing", "failover",
                                               "registry", "earnings", "validators", "monitoring", "program")]
-FOLDERS = ["shared/base", "shared/storage", "shared/net", "shared/page", "shared/ethereum", "shared/beacon", "shared/signing",
-           "shared/protection", "shared/duties", "shared/health", "shared/validator", "healthcheck", *INSTANCE]
+FOLDERS = ["shared/base", "shared/storage", "shared/net", "shared/page", "shared/health", "shared/ethereum", "shared/beacon",
+           "shared/signing", "shared/protection", "shared/duties", "shared/validator", "healthcheck", *INSTANCE]
 # The other folders and files: the last of FOLDERS that each may use, and then the others of this table. The first match counts.
 PRODUCTS = {
     "primary": ["instance/program"],
