@@ -95,10 +95,11 @@ void check_machine(const Layout& layout, const std::vector<std::string>& parts, 
     }
     if (has_protector) check_protector_configuration(layout, services, findings);
     // Check the instance's cluster, because the instance needs the approvals. During a growth its protector uses another file.
-    check_members(layout, parts.back(), own.empty() ? parts.front() : own, own, services, findings);
+    const std::vector<page::Problem> probed =
+        check_members(layout, parts.back(), own.empty() ? parts.front() : own, own, services, findings);
     for (const std::string& part : parts) {
         if (part == "protector") continue;
-        check_instance(layout, part, services, test_notifications, findings);
+        check_instance(layout, part, services, test_notifications, probed, findings);
         check_deployment(layout, part, findings);
     }
 }

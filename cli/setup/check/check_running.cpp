@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <set>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -18,6 +17,7 @@
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/shell_word.hpp"
 #include "healthcheck/page/wording.hpp"
+#include "healthcheck/problems/own_problems.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
@@ -38,49 +38,60 @@ std::string stopped_part_advice(const Layout& layout, const std::string& part, c
     return services.start_instruction(part) + "; if it exits again: " + services.log_location(part);
 }
 
-std::string unreachable_advice(const Layout& layout, const ProtectorProbe& probe, const std::string& own,
-                               const Services& services) {
-    if (probe.tls_failed) {
-        return "a certificate on either side has expired or is from another CA: run holdfast cluster renew, and copy the new "
-               "files";
-    }
-    if (probe.member == own) return stopped_part_advice(layout, "protector", services);
-    return "run `sudo holdfast check` on its machine";
-}
-
-void report_protector(const Layout& layout, const ProtectorProbe& probe, const protection::Cluster& cluster,
-                      const std::string& own, const Services& services, Findings& findings) {
+// Reports what only this machine's files and services explain. Returns false if they do not show why the protector is
+// unavailable.
+bool report_local_cause(const Layout& layout, const ProtectorProbe& probe, const protection::Cluster& cluster,
+                        const std::string& own, const Services& services, Findings& findings) {
     const std::string name =
         healthcheck::MachineNames{cluster}.label(probe.member) + " at " + cluster.member(probe.member)->url;
-    if (probe.elsewhere) {
-        return findings.fail(
-            name + ": " + probe.problem,
-            "copy the newest cluster.toml to every machine; `holdfast cluster steps` shows which ones lack it");
-    }
+    const std::string failed = name + ": " + probe.problem;
     std::error_code error;
-    if (probe.member == own && !probe.answer && !probe.waits_to_rejoin && cluster.members.size() > 1 &&
-        !std::filesystem::exists(layout.database(), error))
-        return findings.fail(name + " has no database", "sudo holdfast setup rejoin");
-    if (!probe.answer) return findings.fail(name + ": " + probe.problem, unreachable_advice(layout, probe, own, services));
-    if (!probe.available()) {
-        const std::string why = probe.answer->detail.empty() ? "" : ": " + probe.answer->detail;
-        if (probe.answer->state == "rejoining" && !probe.answer->locked_out)
-            return findings.note(name + " is syncing slashing protection, and will become available automatically" + why);
-        return findings.fail(
-            name + " is not available" + (probe.answer->state == "voting" ? "" : "; its state is " + probe.answer->state) + why,
-            "`holdfast protection status` shows when it will be available, or what it needs");
+    if (probe.elsewhere) {
+        findings.fail(failed,
+                      "copy the newest cluster.toml to every machine; `holdfast cluster steps` shows which ones lack it");
+    } else if (probe.tls_failed) {
+        findings.fail(
+            failed,
+            "a certificate on either side has expired or is from another CA: run holdfast cluster renew, and copy the "
+            "new files");
+    } else if (probe.member != own || probe.answer) {
+        return false;
+    } else if (!probe.waits_to_rejoin && cluster.members.size() > 1 && !std::filesystem::exists(layout.database(), error)) {
+        findings.fail(name + " has no database", "sudo holdfast setup rejoin");
+    } else {
+        findings.fail(failed, stopped_part_advice(layout, "protector", services));
     }
-    if (!probe.answer->twin.empty()) {
-        findings.fail("another machine, " + probe.answer->twin + ", is running under the name " + probe.member,
-                      "permanently stop the one that was replaced");
-    }
-    if (!probe.answer->certificate_problem.empty()) {
-        findings.fail(name + " cannot use its new certificate: " + probe.answer->certificate_problem, kCertificateAdvice);
-    }
+    return true;
+}
+
+// No instance learns of these.
+void report_protector_files(const Layout& layout, const std::string& name, const protection::StatusAnswer& answer,
+                            Findings& findings) {
+    if (!answer.certificate_problem.empty())
+        findings.fail(name + " cannot use its new certificate: " + answer.certificate_problem, kCertificateAdvice);
     // The protector's advice is for a change by hand.
+    std::error_code error;
     const bool grows = std::filesystem::exists(layout.settings() / kLastClusterFile, error) ||
                        std::filesystem::exists(installation_marker(layout), error);
-    if (!probe.answer->change.empty() && !grows) findings.note(name + ": " + probe.answer->change);
+    if (!answer.change.empty() && !grows) findings.note(name + ": " + answer.change);
+}
+
+// By the rules of an instance, because a witness has none.
+std::vector<page::Problem> find_probed_problems(const std::vector<ProtectorProbe>& probes, const protection::Cluster& cluster) {
+    std::vector<protection::MemberStatus> members;
+    for (const ProtectorProbe& probe : probes) {
+        protection::MemberStatus& member = members.emplace_back(probe.status);
+        member.detail = probe.answer ? probe.answer->detail : probe.problem;
+        if (probe.answer) member.twin = probe.answer->twin;
+    }
+    const WallTime now = wall_now();
+    std::vector<page::Problem> problems;
+    for (healthcheck::Problem& problem :
+         healthcheck::find_protector_problems(members, cluster.quorum, now, healthcheck::MachineNames{cluster})) {
+        problem.failing = !problem.planned;
+        problems.push_back(in_words(problem, now));
+    }
+    return problems;
 }
 
 // The state of a machine that was installed early in a growth. Its files do not show that a growth is in progress.
@@ -133,26 +144,19 @@ bool is_one_of(const page::Problem& problem, std::initializer_list<health::Probl
     return std::ranges::any_of(codes, [&problem](health::ProblemCode code) { return row_of(code).name == problem.code; });
 }
 
-// The checks of this machine's protectors and files show these with more detail, and also work without an instance.
+// The checks of this machine's files show these with more detail, and also work without an instance.
 bool is_checked_directly(const page::Problem& problem, const InstanceStatus& status) {
     using enum health::ProblemCode;
-    if (problem.id == "protector")
-        return !is_one_of(problem, {kProtectorLinkDown, kProtectorClockWrong, kProtectorWouldRefuse});
     const bool is_here = healthcheck::machines_overlap(problem.machine, healthcheck::machine_of_role(status.health.role));
-    return problem.id == "certificate" ||
-           (is_here && is_one_of(problem, {kGrowthUnfinished, kReplacementUnfinished, kSecretReadable, kEditNotLoaded}));
+    return is_here && (problem.id == "certificate" ||
+                       is_one_of(problem, {kGrowthUnfinished, kReplacementUnfinished, kSecretReadable, kEditNotLoaded}));
 }
 
-void report_problems(const std::string& part, const InstanceStatus& status, Findings& findings) {
-    const std::vector<page::Problem> problems = problems_of(status);
+void report_list(const std::vector<page::Problem>& problems, Findings& findings) {
+    if (!problems.empty()) findings.mention_listed_problems();
     const bool effect_fails =
-        std::ranges::any_of(problems, [](const page::Problem& one) { return one.consequence && one.failing; });
-    bool healthy = true;
-    std::set<std::string> waits;  // several checks can report the same one
+        std::ranges::any_of(problems, [](const page::Problem& one) { return one.consequence && one.failing && !one.planned; });
     for (const page::Problem& problem : problems) {
-        if (is_checked_directly(problem, status)) continue;
-        const bool is_wait = is_one_of(problem, {health::ProblemCode::kPlannedWait});
-        if (is_wait && !waits.insert(healthcheck::title_of(problem)).second) continue;
         const std::string check = problem.id.substr(problem.id.find('/') + 1);
         const std::string what = healthcheck::within_sentence(healthcheck::title_of(problem)) +
                                  (problem.detail.empty() ? "" : ": " + problem.detail);
@@ -167,21 +171,37 @@ void report_problems(const std::string& part, const InstanceStatus& status, Find
         } else {
             findings.fail(what, problem.advice);
         }
-        healthy = healthy && (problem.consequence || !fails || problem.planned || check != problem.id);
     }
-    if (healthy && !status.health.keys_removed && status.health.state != "starting")
-        findings.pass("the " + part + " is healthy, and " + (status.health.on_duty ? "active" : "on standby"));
 }
 
-// The instance's list has a failure that explains why this protector is unavailable, such as its machine's.
-bool has_listed_cause(const Result<InstanceStatus>& status, const std::string& protector) {
-    if (!status) return false;
-    const std::vector<page::Problem> problems = problems_of(status.value());
-    const auto of_protector = std::ranges::find(problems, protector, &page::Problem::subject);
-    return of_protector != problems.end() && std::ranges::any_of(problems, [&](const page::Problem& one) {
-               return one.failing && !one.planned && !one.consequence && one.machine == of_protector->machine &&
-                      is_one_of(one, {health::ProblemCode::kMachineDown});
-           });
+// The instance knows the causes, and what the operator has announced. The probes are more recent.
+std::vector<page::Problem> join(std::vector<page::Problem> listed, const std::vector<page::Problem>& probed) {
+    for (const page::Problem& problem : probed) {
+        const auto same = std::ranges::find_if(listed, [&problem](const page::Problem& one) {
+            return one.id == problem.id && one.subject == problem.subject &&
+                   is_one_of(one, {health::ProblemCode::kDuplicateProtector}) ==
+                       is_one_of(problem, {health::ProblemCode::kDuplicateProtector});
+        });
+        if (same == listed.end()) {
+            listed.push_back(problem);
+            continue;
+        }
+        same->failing = problem.failing;
+        same->consequence = same->consequence || problem.consequence;
+    }
+    return listed;
+}
+
+void report_problems(const std::string& part, const InstanceStatus& status, const std::vector<page::Problem>& probed,
+                     Findings& findings) {
+    std::vector<page::Problem> problems = problems_of(status);
+    if (!problems.empty()) findings.mention_listed_problems();
+    std::erase_if(problems, [&status](const page::Problem& one) { return is_checked_directly(one, status); });
+    report_list(join(std::move(problems), probed), findings);
+    const bool healthy = std::ranges::all_of(
+        status.health.checks, [](const healthcheck::CheckState& check) { return check.ok || check.planned_until; });
+    if (healthy && !status.health.keys_removed && status.health.state != "starting")
+        findings.pass("the " + part + " is healthy, and " + (status.health.on_duty ? "active" : "on standby"));
 }
 
 // False also if either side does not know its keys.
@@ -190,8 +210,8 @@ bool has_other_keys_or_recipients(const healthcheck::Configuration& running, con
            (text_in(digests, "keys") != running.keys || text_in(digests, "fee_recipients") != running.fee_recipients);
 }
 
-void report_running_instance(const Layout& layout, const std::string& part, const InstanceStatus& status,
-                             const Json::Value& digests, const Services& services, Findings& findings) {
+void report_outdated_instance(const Layout& layout, const std::string& part, const InstanceStatus& status,
+                              const Json::Value& digests, const Services& services, Findings& findings) {
     auto loaded = protection::load_cluster(value_in(layout.file_of(part), "cluster"));
     const auto* cluster = std::get_if<protection::Cluster>(&loaded);
     const std::string running = status.health.configuration.cluster;
@@ -200,44 +220,13 @@ void report_running_instance(const Layout& layout, const std::string& part, cons
         findings.fail("the " + part + " is running with an older cluster file than the configured one", restart);
     if (has_other_keys_or_recipients(status.health.configuration, digests))
         findings.fail("the " + part + " is running with other keys or fee recipients than the configured ones", restart);
-    report_problems(part, status, findings);
 }
 
-}  // namespace
-
-void check_members(const Layout& layout, const std::string& part, const std::string& who, const std::string& own,
-                   const Services& services, Findings& findings) {
-    const std::string in_use = value_in(layout.file_of(part), "cluster");
-    const auto view = ProtectorClusterView::open(layout, in_use.empty() ? layout.cluster_file().string() : in_use, who);
-    if (!view) return findings.fail(view.error().message, "copy cluster.toml from the cluster folder to this machine");
-    const std::vector<ProtectorProbe> members = view.value().query();
-    if (waits_alone(members, own)) {
-        findings.fail(own + " is waiting to join, and no other protector serves its cluster yet",
-                      "this is expected until `holdfast setup grow` reaches step 2: keep it running, and install the other "
-                      "archives. Otherwise, run `sudo holdfast check` on the other machines");
-        return findings.explain_missing_quorum();
-    }
-    const std::size_t failures_before = findings.failure_count();
-    const auto voting = std::ranges::count_if(members, &ProtectorProbe::available);
-    const bool enough = std::cmp_greater_equal(voting, view.value().cluster().quorum);
-    const Result<InstanceStatus> status =
-        part == "protector" ? failure(ErrorCode::kNotFound, "no instance") : local_status(layout, part);
-    // A pause with a time limit announces it.
-    const bool in_maintenance = status && status.value().health.paused && status.value().health.paused_until;
-    for (const ProtectorProbe& probe : members) {
-        const bool is_down = !probe.answer && !probe.elsewhere && !probe.tls_failed && probe.member != own;
-        if (is_down && enough && in_maintenance) {
-            findings.note(healthcheck::MachineNames{view.value().cluster()}.label(probe.member) +
-                          " is down during the announced maintenance");
-        } else if (is_down && enough && has_listed_cause(status, probe.member)) {
-            findings.effect(healthcheck::MachineNames{view.value().cluster()}.label(probe.member) + ": " + probe.problem);
-        } else {
-            report_protector(layout, probe, view.value().cluster(), own, services, findings);
-        }
-    }
-    const std::string text = std::to_string(voting) + " of " + count_text(members.size(), "protector is", "protectors are") +
-                             " available, " + std::to_string(view.value().cluster().quorum) + " needed";
-    if (enough) return findings.pass(text);
+void report_quorum(const std::vector<ProtectorProbe>& members, std::size_t quorum, Findings& findings) {
+    const auto available = std::ranges::count_if(members, &ProtectorProbe::available);
+    const std::string text = std::to_string(available) + " of " + count_text(members.size(), "protector is", "protectors are") +
+                             " available, " + std::to_string(quorum) + " needed";
+    if (std::cmp_greater_equal(available, quorum)) return findings.pass(text);
     if (std::ranges::any_of(members, &ProtectorProbe::tls_failed)) {
         return findings.fail(text + "; the state of those with certificate errors is unknown",
                              "renew the certificates listed above");
@@ -247,13 +236,48 @@ void check_members(const Layout& layout, const std::string& part, const std::str
     };
     if (std::ranges::all_of(members, needs_no_action)) {
         findings.note(text + "; signing starts by itself");
-        return findings.explain_missing_quorum();
+    } else {
+        findings.fail_without_quorum(text + ": nothing can be signed",
+                                     std::string{row_of(health::ProblemCode::kNoQuorum).action});
     }
-    // A protector that is syncing is only a note, so this may be the first failure.
-    if (findings.failure_count() > failures_before) findings.explain_missing_quorum();
-    findings.fail_without_quorum(text + ": nothing can be signed",
-                                 "wait for the syncing protectors; `holdfast protection status` shows until when");
     findings.explain_missing_quorum();
+}
+
+}  // namespace
+
+std::vector<page::Problem> check_members(const Layout& layout, const std::string& part, const std::string& who,
+                                         const std::string& own, const Services& services, Findings& findings) {
+    const std::string in_use = value_in(layout.file_of(part), "cluster");
+    const auto view = ProtectorClusterView::open(layout, in_use.empty() ? layout.cluster_file().string() : in_use, who);
+    if (!view) {
+        findings.fail(view.error().message, "copy cluster.toml from the cluster folder to this machine");
+        return {};
+    }
+    const protection::Cluster& cluster = view.value().cluster();
+    const std::vector<ProtectorProbe> members = view.value().query();
+    if (waits_alone(members, own)) {
+        findings.fail(own + " is waiting to join, and no other protector serves its cluster yet",
+                      "this is expected until `holdfast setup grow` reaches step 2: keep it running, and install the other "
+                      "archives. Otherwise, run `sudo holdfast check` on the other machines");
+        findings.explain_missing_quorum();
+        return {};
+    }
+    const bool has_quorum = std::cmp_greater_equal(std::ranges::count_if(members, &ProtectorProbe::available), cluster.quorum);
+    std::vector<page::Problem> problems = find_probed_problems(members, cluster);
+    for (const ProtectorProbe& probe : members) {
+        if (probe.answer)
+            report_protector_files(layout, healthcheck::MachineNames{cluster}.label(probe.member), *probe.answer, findings);
+        if (!report_local_cause(layout, probe, cluster, own, services, findings)) continue;
+        if (!has_quorum) findings.explain_missing_quorum();
+        for (page::Problem& problem : problems) {
+            if (problem.subject != probe.member) continue;
+            problem.consequence = true;
+            problem.failing = false;
+        }
+    }
+    report_quorum(members, cluster.quorum, findings);
+    if (part == "protector") report_list(problems, findings);
+    return problems;
 }
 
 void check_duty_during_switch(const Layout& layout, const std::string& next_step, Findings& findings) {
@@ -261,7 +285,7 @@ void check_duty_during_switch(const Layout& layout, const std::string& next_step
         const std::string part{name};
         const Result<InstanceStatus> status = local_status(layout, part);
         if (!status || !status.value().health.on_duty) continue;
-        return report_problems(part == "primary" ? part : "second instance", status.value(), findings);
+        return report_problems(part == "primary" ? part : "second instance", status.value(), {}, findings);
     }
     findings.fail("neither the primary nor the second instance on this machine is on duty", next_step);
 }
@@ -275,9 +299,9 @@ void check_protector_configuration(const Layout& layout, const Services& service
 }
 
 void check_instance(const Layout& layout, const std::string& part, const Services& services, bool test_notifications,
-                    Findings& findings) {
+                    const std::vector<page::Problem>& probed, Findings& findings) {
     if (const Result<InstanceStatus> running = local_status(layout, part); running && running.value().health.keys_removed)
-        return report_problems(part, running.value(), findings);
+        return report_problems(part, running.value(), probed, findings);
     Argv argv = services.command(part);
     argv.insert(argv.end(), {"--check", "--json"});
     if (test_notifications) argv.emplace_back("--test-notifications");
@@ -294,8 +318,12 @@ void check_instance(const Layout& layout, const std::string& part, const Service
     } else {
         digests = report_check_output(layout, part, finished.value(), findings, nodes_explained, start_explained);
     }
-    if (!status) return findings.fail("the " + part + " is not running", stopped_part_advice(layout, part, services));
-    report_running_instance(layout, part, status.value(), digests, services, findings);
+    if (!status) {
+        findings.fail("the " + part + " is not running", stopped_part_advice(layout, part, services));
+        return report_list(probed, findings);
+    }
+    report_outdated_instance(layout, part, status.value(), digests, services, findings);
+    report_problems(part, status.value(), probed, findings);
 }
 
 }  // namespace holdfast::cli

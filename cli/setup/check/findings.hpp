@@ -29,6 +29,9 @@ public:
         effect(std::move(what));
     }
 
+    // The installation's list is not empty, so the last line must not deny that there are problems.
+    void mention_listed_problems() { has_listed_problems_ = true; }
+
     // Begins the last line if nothing fails.
     void set_summary(std::string summary) { summary_ = std::move(summary); }
 
@@ -47,6 +50,7 @@ private:
     std::vector<Finding> all_;
     std::string summary_;
     bool quorum_explained_{false};
+    bool has_listed_problems_{false};
 
     [[nodiscard]] std::string last_line() const;
 };

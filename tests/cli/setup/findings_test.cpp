@@ -56,6 +56,13 @@ TEST(Findings, LongWarningOfAnInstance_LastLineHasMoreThanItsName) {
         findings.text().ends_with("warning: primary: this version of Holdfast does not support fork heze at epoch 200.\n"));
 }
 
+TEST(Findings, BesideAListedProblem_DoesNotDenyIt) {
+    Findings findings;
+    findings.note("the witness is down during the pause");
+    findings.mention_listed_problems();
+    EXPECT_TRUE(findings.text().ends_with("\nNothing has failed.\n"));
+}
+
 TEST(Findings, WithoutFailures_ReportsNoProblems) {
     Findings findings;
     findings.note("a membership change is in progress");
