@@ -1,6 +1,7 @@
 #include "healthcheck/page/verdict.hpp"
 
 #include <algorithm>
+#include <map>
 #include <span>
 #include <string>
 #include <tuple>
@@ -14,7 +15,9 @@
 #include "healthcheck/problems/deadline.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "shared/base/time_text.hpp"
+#include "shared/duties/missed_reasons.hpp"
 #include "shared/health/problems.hpp"
+#include "shared/page/number_text.hpp"
 
 namespace holdfast::healthcheck {
 
@@ -194,6 +197,18 @@ SigningLine signing_line(const StatusDocument& status, const std::optional<Healt
             own_machine_of(status).empty() ? "NO: this instance is not on duty" : "NO: neither instance is on duty"};
 }
 
+// The outcome's text, with the reasons in words instead of codes.
+std::string outcome_text(validator::Outcome outcome) {
+    std::map<std::string, std::size_t> missed;
+    const std::span<const duties::MissedReasonText> reasons = duties::missed_reasons();
+    for (const auto& [code, count] : outcome.missed) {
+        const auto reason = std::ranges::find(reasons, code, &duties::MissedReasonText::code);
+        missed[reason == reasons.end() ? page::code_text(code) : "because " + std::string{reason->summary}] = count;
+    }
+    outcome.missed = std::move(missed);
+    return outcome.text();
+}
+
 std::string duties_line(const StatusDocument& status, const std::optional<HealthSummary>& on_duty) {
     if (on_duty) return on_duty->duties_text.empty() ? "not known yet" : on_duty->duties_text;
     return other_is_on_duty(status) ? "not known: no report from " + other_name_of(status) : "not known";
@@ -357,7 +372,7 @@ void describe_signing(HealthDocument& health, std::size_t signers, std::size_t h
     health.signing_text = std::move(line.text);
     if (!health.performance || !health.performance->progress.outcome) return;
     const validator::Outcome& outcome = *health.performance->progress.outcome;
-    health.duties_text = outcome.due == 0 ? outcome.sync.text() : outcome.text();
+    health.duties_text = outcome.due == 0 ? outcome.sync.text() : outcome_text(outcome);
 }
 
 void describe_inactive(HealthDocument& health, const StakeSummary& stake, WallTime now) {

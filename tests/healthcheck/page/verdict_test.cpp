@@ -90,6 +90,14 @@ TEST(StatusVerdict, APoorOutcomeIsNotWorking_UnlessAReportedOutageExplainsIt) {
     EXPECT_EQ(state(), SigningState::kLosing);
 }
 
+TEST(StatusVerdict, TheReasonsOfMissesAreInWords) {
+    StatusDocument status = some_status();
+    validator::Outcome& outcome = status.health.performance.emplace().progress.outcome.emplace();
+    outcome.due = 3;
+    outcome.missed = {{"below_floor", 3}};
+    EXPECT_THAT(verdict_for(status).duties_text, HasSubstr("missed: 3 because the protectors' records may be incomplete"));
+}
+
 TEST(StatusVerdict, SomeValidators_AreToldFromAll) {
     EXPECT_EQ(verdict_for(failing("halts")).signing_text, "NO: validators are halted");
     EXPECT_EQ(verdict_for(failing("halts", false)).signing_text, "NOT FOR ALL VALIDATORS: validators are halted");
