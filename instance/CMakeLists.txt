@@ -34,7 +34,7 @@ holdfast_module(instance
         registry/fee_recipient_watch.cpp registry/live_configuration.cpp registry/peer_exclusions.cpp
         registry/proposer_facts.cpp registry/registry_comparison.cpp registry/settings_follower.cpp registry/source_state.cpp
         signing/history_check.cpp signing/history_rules.cpp signing/managed_keys.cpp signing/remote_signers.cpp
-        signing/signer_client.cpp signing/signer_stack.cpp
+        signing/signer_client.cpp signing/signer_stack.cpp signing/worker_watch.cpp
         # Last, because its using-declarations would hide the local names of other sources.
         config/options_times.cpp
     LINKS instance_services healthcheck validator duties protection signing_remote signing beacon ethereum net base

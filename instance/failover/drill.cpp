@@ -125,7 +125,7 @@ std::string standby_problem(const healthcheck::HealthDocument& own) {
     using health::Check;
     if (own.checks.empty()) return "the secondary has not run its checks yet";
     for (const Check id :
-         {Check::kBeaconNodes, Check::kExecutionClients, Check::kForks, Check::kSigner, Check::kRemoteSigners,
+         {Check::kBeaconNodes, Check::kExecutionClients, Check::kForks, Check::kSigner, Check::kWorkers, Check::kRemoteSigners,
           Check::kProtectors, Check::kPreparation, Check::kConfiguration, Check::kHalts, Check::kDuties, Check::kAllDuties}) {
         const auto check = std::ranges::find_if(own.checks, [id](const auto& one) { return one.is(id); });
         if (check == own.checks.end() || check->last_sample_good) continue;

@@ -71,8 +71,9 @@ void KeyRuntime::on_configuration() {
     if (extension_ != nullptr) extension_->on_configuration();
 }
 
-std::vector<validator::HealthCheck> KeyRuntime::checks() const {
+std::vector<validator::HealthCheck> KeyRuntime::checks() {
     std::vector<validator::HealthCheck> checks = follower_.checks();
+    checks.push_back(worker_watch_.sample(context_.connections.nodes->spec().slot_duration()));
     if (signer_.managed() != nullptr) signer_.managed()->add_check(checks);
     if (!context_.settings.data_dir.empty()) checks.push_back(data_dir_check(context_.settings.data_dir));
     return checks;

@@ -10,6 +10,7 @@
 #include "instance/registry/fee_recipient_watch.hpp"
 #include "instance/registry/live_configuration.hpp"
 #include "instance/registry/settings_follower.hpp"
+#include "instance/signing/worker_watch.hpp"
 
 namespace holdfast::instance {
 
@@ -27,7 +28,8 @@ public:
     // Starts following the sources of settings and the other instance's disabled keys.
     void follow();
 
-    [[nodiscard]] std::vector<validator::HealthCheck> checks() const;
+    // Once the beacon nodes are connected.
+    [[nodiscard]] std::vector<validator::HealthCheck> checks();
     // Call before each Metrics::render().
     void update_metrics() { signer_metrics_.read(signer_.remote_signers().states()); }
 
@@ -48,6 +50,7 @@ private:
     PeerExclusions exclusions_;
     SignerStack signer_;
     LiveConfiguration configuration_;
+    WorkerWatch worker_watch_{context_.clock, context_.workers};
     std::stop_source decrypting_;
 
     [[nodiscard]] SignerStackDependencies signer_dependencies();

@@ -65,6 +65,7 @@ void WorkerPool::work_off() {
         const std::function<void()> work = take();
         if (!work) return;
         work();
+        ++completed_;
     }
 }
 

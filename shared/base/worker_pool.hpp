@@ -4,8 +4,10 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <condition_variable>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <exception>
 #include <functional>
@@ -49,6 +51,8 @@ public:
     void start(std::function<void()> work, std::size_t urgency = kMiddle);
 
     [[nodiscard]] std::size_t threads() const { return threads_.size(); }
+    // The number of jobs that the threads have completed.
+    [[nodiscard]] std::uint64_t completed() const { return completed_; }
 
 private:
     struct Step {
@@ -77,6 +81,7 @@ private:
     std::condition_variable changed_;
     std::array<std::deque<std::function<void()>>, kUrgencies> waiting_;  // guarded by mutex_
     bool ending_{false};                                                 // guarded by mutex_
+    std::atomic<std::uint64_t> completed_{0};
     std::vector<std::thread> threads_;
 
     Task<void> perform(std::shared_ptr<Step> step, std::size_t urgency);

@@ -16,6 +16,7 @@ enum class Check : std::uint8_t {
     kRemoteSigners,
     kDuties,
     kDutyLoop,
+    kWorkers,
     kForks,
     kExecutionClients,
     kLastDuties,

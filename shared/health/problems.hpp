@@ -55,6 +55,7 @@ enum class ProblemCode : std::uint8_t {
     kInstanceDown,
     kStarting,
     kStalled,
+    kWorkersStalled,
     kNoKeys,
     kSignerDown,
     kSignerLacksKeys,
