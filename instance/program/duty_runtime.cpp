@@ -147,7 +147,7 @@ void DutyRuntime::add_sources(validator::EngineHooks& hooks) {
     const SignerStack& signer = keys_.signer();
     hooks.is_enabled = [&registry](const PublicKey& key) { return registry.may_sign(registry.share_key(key)); };
     hooks.clock_trouble = [this] { return context_.clock.problem(); };
-    hooks.signers = [&signer] { return signer.remote_signers().check(signer.guarded()); };
+    hooks.signers = [this, &signer] { return signer.remote_signers().check(signer.guarded(), context_.role->on_duty()); };
     hooks.unsignable_keys = [&signer, &registry] {
         std::vector<PublicKey> keys = signer.remote_signers().unsignable_keys();
         for (PublicKey& key : keys) key = registry.validator_key(key);

@@ -205,15 +205,19 @@ std::vector<signing::RemoteSignerState> RemoteSigners::states() const {
 
 std::vector<PublicKey> RemoteSigners::unsignable_keys() const { return coverage_of(*this).out_of_reach; }
 
-std::optional<validator::HealthCheck> RemoteSigners::check(const signing::SigningDoor& all) const {
+std::optional<validator::HealthCheck> RemoteSigners::check(const signing::SigningDoor& all, bool on_duty) const {
     const Coverage coverage = coverage_of(*this);
     const std::vector<signing::RemoteSignerState> known = states();
     if (known.empty() && coverage.complete()) return std::nullopt;
     validator::HealthCheck result{health::Check::kRemoteSigners, true, ""};
-    result.ok = coverage.complete() && std::ranges::none_of(backends_of(*this), &signing::RemoteSignerPool::has_health_warning);
+    const std::vector<signing::RemoteSignerPool*> backends = backends_of(*this);
+    const bool refuses = on_duty && std::ranges::any_of(backends, &signing::RemoteSignerPool::has_refusal);
+    result.ok =
+        coverage.complete() && !refuses && std::ranges::none_of(backends, &signing::RemoteSignerPool::has_health_warning);
     result.extent = validator::total_if(!coverage.out_of_reach.empty() && coverage.out_of_reach.size() >= all.key_count());
     if (result.extent == validator::Extent::kPartial)
         result.problem = coverage.complete() ? health::ProblemCode::kSignerFault : health::ProblemCode::kSignerLacksKeys;
+    if (refuses && coverage.complete()) result.problem = health::ProblemCode::kSignerRefuses;
     result.detail = std::to_string(std::ranges::count_if(known, &signing::RemoteSignerState::well)) + " of " +
                     std::to_string(known.size()) + " healthy, " + count_text(coverage.keys, "key") + describe_gaps(coverage);
     result.detail += describe_faults(known);

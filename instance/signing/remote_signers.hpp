@@ -74,7 +74,8 @@ struct RemoteSigners {
     [[nodiscard]] std::vector<PublicKey> unsignable_keys() const;
     // The check "remote_signers"; nothing without signers. It fails if a key cannot be signed for, an active key has vanished
     // or a usable signer reports a fault. It moves duty only if none of the keys of `all` can be signed for.
-    [[nodiscard]] std::optional<validator::HealthCheck> check(const signing::SigningDoor& all) const;
+    // A refusal counts only on duty, because a standby cannot see it end.
+    [[nodiscard]] std::optional<validator::HealthCheck> check(const signing::SigningDoor& all, bool on_duty) const;
 };
 
 // For a drill: requests a test signature from every signer. Returns what is wrong; empty if every key has a signer that works.

@@ -22,13 +22,14 @@ constexpr std::array kCheckRows{
              .passes = "a quorum is available; a rejoined protector counts once its wait has ended",
              .stop = true},
     CheckRow{.id = Check::kSigner, .name = "signer", .impact = Impact::kUnable, .passes = "keys are loaded", .stop = true},
-    CheckRow{
-        .id = Check::kRemoteSigners,
-        .name = "remote_signers",
-        .impact = Impact::kUnable,
-        .partial = Partial{Impact::kWarning, "only some keys lack a signer"},
-        .passes = "every remote key has a working signer, no active key has vanished, and no usable signer reports a fault",
-        .stop = true},
+    CheckRow{.id = Check::kRemoteSigners,
+             .name = "remote_signers",
+             .impact = Impact::kUnable,
+             .partial = Partial{Impact::kWarning, "only some keys lack a signer, or a signer refuses"},
+             .passes =
+                 "every remote key has a working signer, no active key has vanished, and no usable signer reports a fault "
+                 "or, on duty, has refused the last block or attestation",
+             .stop = true},
     CheckRow{.id = Check::kDuties,
              .name = "duties",
              .impact = Impact::kUnable,

@@ -59,6 +59,7 @@ enum class ProblemCode : std::uint8_t {
     kNoKeys,
     kSignerDown,
     kSignerLacksKeys,
+    kSignerRefuses,
     kSignerFault,
     kForkUnsupported,
     kUpgradeDue,

@@ -49,6 +49,8 @@ std::string_view to_string(SignerOutcome outcome) {
     return "unknown";
 }
 
+bool is_signer_failure(const Error& error) { return error.code == ErrorCode::kTimeout || error.http_status >= 500; }
+
 RemoteSigner::RemoteSigner(Clock& clock, std::unique_ptr<net::HttpClient> http, SignerAddress address,
                            ResponseHandler on_response, std::unique_ptr<net::HttpClient> for_lists)
     : clock_{clock},
@@ -140,16 +142,24 @@ void RemoteSigner::on_fork_probe(const std::string& problem) {
     }
 }
 
-void RemoteSigner::on_slashable_result(const Result<Signature>& result, SteadyTime until) {
+void RemoteSigner::on_approved_result(ApprovedRequest request, const Result<Signature>& result) {
     if (result) {
-        slashable_fails_until_ = {};
-    } else if (result.error().code == ErrorCode::kUnavailable && !hangs()) {
-        slashable_fails_until_ = until;
+        last_signed_ = std::move(request.body);
+        failed_request_.reset();
+        refused_at_.reset();
+        return;
     }
+    // The failure concerns only this key, or the signer is overloaded.
+    if (request.body == last_signed_) return;
+    if (result.error().code == ErrorCode::kRefused) refused_at_ = clock_.steady();
+    // An outdated signer responds to blocks with a server error, but still signs attestations.
+    const bool may_be_outdated = request.is_block && result.error().code != ErrorCode::kTimeout && !unhealthy();
+    if (!is_signer_failure(result.error()) || may_be_outdated) return;
+    failed_request_ = std::move(request);
+    suspect_ = true;
 }
 
 bool RemoteSigner::usable() const {
-    if (unhealthy() && clock_.steady() < slashable_fails_until_) return false;
     return probe_passed_.value_or(reachable_ && (!unhealthy() || (listed_.known() && listing_.why().empty())));
 }
 
@@ -245,7 +255,6 @@ Task<void> RemoteSigner::check_health(SteadyTime deadline) {
         version_ = server ? beacon::describe_error(*server) : "";
     }
     if (trouble_ != before) suspect_ = true;
-    if (trouble_ != before && !before.empty()) slashable_fails_until_ = {};
     if (trouble_.empty()) {
         if (health_checking_.on_success()) log_info("Remote signer {} is healthy again", name());
     } else if (health_checking_.on_failure(trouble_, clock_.steady())) {

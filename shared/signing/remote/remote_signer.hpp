@@ -39,6 +39,9 @@ enum class SignerOutcome : std::uint8_t {
 };
 [[nodiscard]] std::string_view to_string(SignerOutcome outcome);  // "signed", "refused", "failed", "timeout", "wrong"
 
+// Whether the signer gave no response in time, or reported an error of its own.
+[[nodiscard]] bool is_signer_failure(const Error& error);
+
 // Response size limits for a signature and for a key list (three times the size of 100,000 keys). They bound the memory that an
 // endless response can use per request.
 inline constexpr std::size_t kSignatureResponseMax = 64U << 10U;
@@ -47,6 +50,12 @@ inline constexpr std::size_t kListResponseMax = 32U << 20U;
 class RemoteSigner {
 public:
     using Body = std::shared_ptr<const std::string>;
+    // A request for a block or attestation that the quorum has approved for this key.
+    struct ApprovedRequest {
+        PublicKey key;
+        Body body;
+        bool is_block{false};
+    };
     using ResponseHandler = std::function<void(const std::string& signer, SignerOutcome outcome, Duration duration)>;
 
     // `clock` must outlive the signer. `on_response` may be empty. `http` should limit responses to kSignatureResponseMax, and
@@ -74,9 +83,13 @@ public:
     // A request failed or the health page changed after the last probe.
     [[nodiscard]] bool suspect() const { return suspect_; }
     [[nodiscard]] bool needs_probe() const { return suspect_ || probe_passed_ != true; }
-    // A signer whose slashing protection is down still passes probes. While its health page reports a fault, a failed block or
-    // attestation therefore makes it unusable, until `until`, the next success or a change of that page.
-    void on_slashable_result(const Result<Signature>& result, SteadyTime until);
+    // Only blocks and attestations reach a signer's slashing protection, so only they show that it is down or refuses.
+    void on_approved_result(ApprovedRequest request, const Result<Signature>& result);
+    // Set if the last such message got no response or a server error for every key. Probes repeat it, until one succeeds.
+    [[nodiscard]] const std::optional<ApprovedRequest>& failed_request() const { return failed_request_; }
+    void forget_failed_request() { failed_request_.reset(); }
+    // Whether it refused the last such message for every key, and did so after `since`.
+    [[nodiscard]] bool refuses(SteadyTime since) const { return refused_at_ && *refused_at_ > since; }
 
     // Fetches the key list. An error changes nothing. `out_of_turn`: see ListedKeys::refresh().
     Task<Result<void>> list_keys(SteadyTime deadline, bool out_of_turn = false);
@@ -113,7 +126,9 @@ private:
     LogThrottle fork_probing_;
     std::optional<bool> probe_passed_;  // whether the last probe succeeded
     bool suspect_{false};
-    SteadyTime slashable_fails_until_{};
+    Body last_signed_;  // the last block or attestation that it signed with any key
+    std::optional<ApprovedRequest> failed_request_;
+    std::optional<SteadyTime> refused_at_;
     std::size_t timeouts_{0};  // consecutive
     SteadyTime last_timeout_{};
     SteadyTime penalized_until_{};

@@ -67,7 +67,7 @@ struct RemoteSignerPool::Job {
     Root root;
     Urgency urgency{};
     SteadyTime end{};
-    std::optional<SteadyTime> slashable_until{};  // of a block or attestation: see RemoteSigner::on_slashable_result()
+    bool slashable{false};
     std::vector<One> ones{};
     std::size_t next{0};
 };
@@ -182,7 +182,7 @@ Task<Result<std::vector<SignedKey>>> RemoteSignerPool::ask(Result<std::string> b
         const Duration rest_of_slot = slots.start_of(slots.slot_at(clock_.now()) + 1) - clock_.now();
         job->end = std::max(job->end, clock_.steady() + std::min(rest_of_slot, slot()));
     }
-    if (slashable) job->slashable_until = clock_.steady() + epoch();
+    job->slashable = slashable;
     for (const PublicKey& key : keys) {
         std::vector<std::size_t> all = holders(key);
         if (all.empty()) co_return failure(ErrorCode::kNotFound, "no remote signer has key " + to_hex(key));
@@ -275,15 +275,14 @@ Task<void> RemoteSignerPool::ask_holders(std::shared_ptr<Job> job, std::size_t w
 Task<void> RemoteSignerPool::ask_one(std::shared_ptr<Job> job, std::shared_ptr<RemoteSigner> signer, std::shared_ptr<Race> race,
                                      std::size_t holder, PublicKey key, SteadyTime deadline) {
     Result<Signature> result = co_await signer->sign(key, job->body, job->urgency, deadline);
-    if (job->slashable_until) signer->on_slashable_result(result, *job->slashable_until);
+    if (job->slashable) signer->on_approved_result({key, job->body, job->urgency == Urgency::kBlock}, result);
     race->open.erase(race->open.find(holder));
     if (!race->over()) {
         if (result) {
             race->made = result.value();
             race->by = holder;
         } else {
-            race->transient =
-                race->transient || result.error().http_status >= 500 || result.error().code == ErrorCode::kTimeout;
+            race->transient = race->transient || is_signer_failure(result.error());
             race->refused = result.error().code == ErrorCode::kRefused;
             const ErrorCode code = race->refused ? ErrorCode::kRefused : ErrorCode::kUnavailable;
             if (!race->why_not || race->refused) race->why_not = failure(code, std::move(result).error().message);

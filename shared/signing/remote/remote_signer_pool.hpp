@@ -81,6 +81,8 @@ public:
     [[nodiscard]] const std::set<PublicKey>& vanished() const { return vanished_; }
     // A usable signer reports a fault on its health page, or rejects a fork.
     [[nodiscard]] bool has_health_warning() const;
+    // A signer has refused its last block or attestation, within the two epochs in which every active key has a duty.
+    [[nodiscard]] bool has_refusal() const;
     // Excluded keys that a signer lists.
     [[nodiscard]] std::vector<PublicKey> listed_and_excluded() const;
 
@@ -113,6 +115,7 @@ private:
     Task<void> examine_one(std::size_t index);
     Task<void> update_list(std::size_t index, bool out_of_turn);
     Task<void> probe(std::size_t index);
+    Task<Result<void>> repeat_failed_request(std::size_t index, RemoteSigner::Body test_body);
     Task<void> probe_forks(std::shared_ptr<RemoteSigner> signer, SignedChain chain, PublicKey key);
     [[nodiscard]] std::vector<PublicKey> probe_keys(std::size_t index);
     [[nodiscard]] bool is_active(const PublicKey& key) const { return !options_.is_active || options_.is_active(key); }

@@ -175,9 +175,39 @@ Task<void> RemoteSignerPool::probe(std::size_t index) {
         outcome.emplace(failure(ErrorCode::kMalformed, "the signature is invalid"));
     }
     probe_times_[index] = probe_time;
+    if (outcome && outcome->has_value()) {
+        Result<void> repeated = co_await repeat_failed_request(index, body);
+        outcome.emplace(std::move(repeated));
+    }
     const bool passed = outcome && outcome->has_value();
     signer->on_probe(std::move(outcome));
     if (passed) co_await probe_forks(signer, *chain, probed_keys_[index].value_or(PublicKey{}));
+}
+
+// A signer whose database is locked or down still makes test signatures. Nothing new may be signed to test that database, so
+// the request that failed is repeated: the quorum has approved and recorded it. The signature is discarded.
+Task<Result<void>> RemoteSignerPool::repeat_failed_request(std::size_t index, RemoteSigner::Body test_body) {
+    const std::shared_ptr<RemoteSigner> signer = signers_[index];
+    const std::optional<RemoteSigner::ApprovedRequest> failed = signer->failed_request();
+    if (!failed) co_return success();
+    // A key that fails the test signature too is broken itself, and says nothing about the other keys.
+    const auto is_in_use = [this, &failed] { return has(failed->key) && options_.may_probe(failed->key); };
+    bool key_works = probed_keys_[index] == failed->key;
+    if (!key_works && is_in_use()) {
+        const Result<Signature> test =
+            co_await signer->sign_for_probe(failed->key, test_body, clock_.steady() + options_.ahead);
+        key_works = test.has_value();
+    }
+    if (key_works && is_in_use()) {
+        const SteadyTime start = clock_.steady();
+        const Result<Signature> repeated = co_await signer->sign_for_probe(failed->key, failed->body, start + options_.ahead);
+        // A duty may have been signed meanwhile. A refusal shows that the database works.
+        if (!repeated && is_signer_failure(repeated.error()) && signer->failed_request())
+            co_return with_context("it signs no blocks or attestations", repeated.error());
+        if (repeated) probe_times_[index] = std::max(probe_times_[index].value_or(Duration{}), clock_.steady() - start);
+    }
+    signer->forget_failed_request();
+    co_return success();
 }
 
 // An outdated signer passes the probe above, and then rejects every block.
@@ -219,6 +249,11 @@ std::vector<PublicKey> RemoteSignerPool::out_of_reach() const {
         }
     }
     return lost;
+}
+
+bool RemoteSignerPool::has_refusal() const {
+    const SteadyTime since = clock_.steady() - 2 * epoch();
+    return std::ranges::any_of(signers_, [since](const auto& signer) { return signer->refuses(since); });
 }
 
 bool RemoteSignerPool::has_health_warning() const {

@@ -314,6 +314,12 @@ struct SignerMonitoringTest : RemoteSignerPoolTest {
     static auto fail_with(int status) {
         return [status](const net::ServerRequest&) { return net::Reply{net::make_error(status, "broken")}; };
     }
+    static auto fail_attestations_with(int status) {
+        return [status](const net::ServerRequest& request) -> std::optional<net::Reply> {
+            if (request.message.body.find("\"ATTESTATION\"") == std::string::npos) return std::nullopt;
+            return net::Reply{net::make_error(status, "database")};
+        };
+    }
     std::size_t lost_after_examining() {
         run(pool->examine());
         return pool->out_of_reach().size();
@@ -402,16 +408,54 @@ TEST_F(SignerMonitoringTest, DeletedKeys_AreNotUsedForProbes) {
     EXPECT_EQ(one.asked, 0U);
 }
 
-TEST_F(SignerMonitoringTest, SlashingDatabaseDown_UnusableAlthoughTestSignaturesWork) {
+TEST_F(SignerMonitoringTest, SlashingDatabaseDown_UnusableUntilTheFailedRequestSucceeds) {
     One& one = add(0, 2);
     open();
-    one.health_status = 503;
-    one.instead = fail_with(500);
+    one.instead = fail_attestations_with(500);
+    EXPECT_FALSE(run(pool->sign_approved(attestation(pool->keys()))).has_value());
+    EXPECT_EQ(lost_after_examining(), 2U);
+    EXPECT_THAT(pool->states().at(0).detail, HasSubstr("it signs no blocks or attestations"));
+    one.instead = nullptr;
+    EXPECT_EQ(lost_after_examining(), 0U);
+    EXPECT_EQ(lost_after_examining(), 0U);
+    EXPECT_EQ(one.signer.counts.at("ATTESTATION 200"), 1U);
+}
+
+TEST_F(SignerMonitoringTest, FailedRequestOfADeletedKey_IsNotRepeated) {
+    One& one = add(0, 2);
+    std::optional<PublicKey> deleted;
+    options.may_probe = [&deleted](const PublicKey& key) { return key != deleted; };
+    open();
+    one.instead = fail_attestations_with(500);
+    EXPECT_FALSE(run(pool->sign_approved(attestation({pool->keys().front()}))).has_value());
+    one.instead = nullptr;
+    deleted = pool->keys().front();
+    EXPECT_EQ(lost_after_examining(), 0U);
+    EXPECT_FALSE(one.signer.counts.contains("ATTESTATION 200"));
+}
+
+TEST_F(SignerMonitoringTest, FailedRequestOfABrokenKey_LeavesTheSignerUsable) {
+    One& one = add(0, 3);
+    open();
+    one.instead = [broken = to_hex(pool->keys().front())](const net::ServerRequest& request) -> std::optional<net::Reply> {
+        if (request.path.ends_with(broken)) return net::Reply{net::make_error(500, "broken")};
+        return std::nullopt;
+    };
+    EXPECT_FALSE(run(pool->sign_approved(attestation({pool->keys().front()}))).has_value());
+    EXPECT_EQ(lost_after_examining(), 0U);
+}
+
+TEST_F(SignerMonitoringTest, Refusal_IsReportedUntilTheNextSignature_AndNeverRepeated) {
+    One& one = add(0, 2);
+    open();
+    one.instead = fail_attestations_with(412);
     EXPECT_FALSE(run(pool->sign_approved(attestation(pool->keys()))).has_value());
     one.instead = nullptr;
-    EXPECT_EQ(lost_after_examining(), 2U);
-    one.health_status = 200;
     EXPECT_EQ(lost_after_examining(), 0U);
+    EXPECT_FALSE(one.signer.counts.contains("ATTESTATION 200"));
+    EXPECT_TRUE(pool->has_refusal());
+    EXPECT_TRUE(run(pool->sign_approved(attestation(pool->keys()))).has_value());
+    EXPECT_FALSE(pool->has_refusal());
 }
 
 TEST_F(SignerMonitoringTest, NamedKeyThatTheSignerLacks_IsOutOfReach) {
