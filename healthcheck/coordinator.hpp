@@ -19,6 +19,7 @@
 #include "healthcheck/drain.hpp"
 #include "healthcheck/operator_overrides.hpp"
 #include "healthcheck/pair/observer.hpp"
+#include "healthcheck/pair/shared_outage.hpp"
 #include "healthcheck/role.hpp"
 #include "healthcheck/times.hpp"
 
@@ -135,6 +136,7 @@ private:
     std::vector<Difference> differences_;
     std::optional<SteadyTime> same_at_;  // when the configurations last matched
     PairObserver observer_;
+    SharedOutage shared_outage_{duty_};
     SteadyTime polled_until_{};  // the last poll that this instance received is current
     std::vector<std::string> hosts_needed_by_peer_;
     std::string peer_last_fork_;

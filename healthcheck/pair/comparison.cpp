@@ -117,6 +117,7 @@ Standing own_standing(const Performance& performance) {
     const validator::Progress& progress = performance.progress;
     Standing standing{{}, performance.losing_duties, !performance.able, progress.included, performance.some_included};
     standing.execution_fault = performance.execution_fault;
+    standing.signer_refuses = performance.signer_refuses;
     standing.execution_suspected = progress.execution_suspected;
     standing.block_refused = progress.block_refused;
     standing.has_proposed = !progress.heads.empty() && progress.heads.front().own;

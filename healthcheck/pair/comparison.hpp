@@ -21,6 +21,7 @@ struct Performance {
     bool some_included{false};  // since it went on duty; only for reports
     // The check `execution_clients` fails. Unlike other causes of lost duties, this one and its repair show on standby too.
     bool execution_fault{false};
+    bool signer_refuses{false};  // the problem `signer_refuses`; not sent to the other instance
     friend bool operator==(const Performance&, const Performance&) = default;
 };
 
@@ -55,6 +56,7 @@ struct Standing {
     bool has_proposed{false};         // its head is its own block
     std::string
         shortfall{};  // it has fewer signable keys or blocks at this moment; unlike `deficit`, this need not have lasted
+    bool signer_refuses{false};  // Performance::signer_refuses
 };
 
 struct Comparison {

@@ -10,8 +10,10 @@ namespace holdfast::healthcheck {
 
 void FailbackTimer::observe(const Poll& poll, const Comparison& comparison, SteadyTime now) {
     const bool repaired = poll.able && std::exchange(recoveries_, poll.recoveries) != poll.recoveries;
-    if (repaired || comparison.ours.execution_fault || !comparison.ours.loses.empty()) end_wait_for_repair();
-    const bool wants = poll.wants_duty && !is_worse(comparison.peer);
+    const Standing& ours = comparison.ours;
+    if (repaired || ours.execution_fault || ours.signer_refuses || !ours.loses.empty()) end_wait_for_repair();
+    // A refusing signer is left to the tries, which know whether it refused the other instance too.
+    const bool wants = poll.wants_duty && !is_worse(comparison.peer) && !ours.signer_refuses;
     ready_since_ = wants ? std::optional{ready_since_.value_or(now)} : std::nullopt;
     performing_since_ = poll.performs() ? std::optional{performing_since_.value_or(now)} : std::nullopt;
     if (performing_since_ && now - *performing_since_ >= times_.failback_after_max) {

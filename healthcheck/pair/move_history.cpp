@@ -33,6 +33,9 @@ void MoveHistory::observe(const Comparison& comparison, bool we_are_on_duty, boo
         both_refused_until_ = now + 2 * std::max(times_.failback_after, kTryPauseMin);
     const bool ours_work = ours_.observe(comparison.ours, we_are_on_duty, peer_is_on_duty);
     const bool theirs_work = peer_.observe(comparison.peer, peer_is_on_duty, we_are_on_duty);
+    // The instances normally share their signers, so a refusal after a try would follow duty back.
+    const bool try_was_refused = we_are_on_duty && comparison.ours.signer_refuses && peer_.failed && tries_ > 0;
+    signer_refuses_since_ = try_was_refused ? std::optional{signer_refuses_since_.value_or(now)} : std::nullopt;
     keys_differ_ = comparison.ours.deficit.kind == Deficit::Kind::kKeys || comparison.peer.deficit.kind == Deficit::Kind::kKeys;
     across_branches_ = comparison.across_branches;
     // Tries during an outage of both say nothing about either.
@@ -61,7 +64,8 @@ void MoveHistory::on_move(Reason reason, bool to_us, SteadyTime now) {
 }
 
 Precedents MoveHistory::precedents(bool we_are_on_duty, SteadyTime now) const {
-    return {.may_try = now >= next_try_,
+    const bool awaits_signer = signer_refuses_since_ && now < *signer_refuses_since_ + times_.failback_after_max;
+    return {.may_try = now >= next_try_ && !awaits_signer,
             .standby_failed = (we_are_on_duty ? peer_ : ours_).failed,
             .both_tried = tries_ >= kFreeTries,
             .keys_differed_in_try = keys_differed_in_try_,

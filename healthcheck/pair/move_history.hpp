@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "healthcheck/pair/reason.hpp"
 #include "healthcheck/pair/view.hpp"
@@ -34,6 +35,7 @@ private:
     std::uint32_t tries_{0};  // since attestations last reached the chain
     SteadyTime next_try_{};
     SteadyTime both_refused_until_{};
+    std::optional<SteadyTime> signer_refuses_since_;  // at this instance, which got duty by a try
     bool both_stuck_{false};
     bool across_branches_{false};
     bool keys_differ_{false};

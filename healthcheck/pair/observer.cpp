@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "shared/health/problems.hpp"
+
 namespace holdfast::healthcheck {
 
 namespace {
@@ -46,13 +48,15 @@ Performance PairObserver::own_performance() const {
     const auto loss = std::ranges::find_if(checks_.all(), [](const CheckState& check) {
         return !check.ok && check.impact == Impact::kLosesDuties && !check.is(Check::kExecutionClients);
     });
+    const CheckState* signers = find_failing(checks_.all(), Check::kRemoteSigners);
     return {.able = checks_.able(),
             .losing_duties = describe(loss == checks_.all().end() ? nullptr : &*loss),
             .impaired = describe(impairment),
             .disputed = has_failing_check(checks_.all(), Check::kCheckpoints),
             .progress = std::move(progress),
             .some_included = some_included,
-            .execution_fault = has_failing_check(checks_.all(), Check::kExecutionClients)};
+            .execution_fault = has_failing_check(checks_.all(), Check::kExecutionClients),
+            .signer_refuses = signers != nullptr && signers->problem == health::ProblemCode::kSignerRefuses};
 }
 
 // The two instances detect a shared outage at different times, so a failing instance on duty is compared with a fresh sample.

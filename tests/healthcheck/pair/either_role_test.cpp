@@ -36,6 +36,15 @@ protected:
         ASSERT_TRUE(second.on_duty());
         first.loses_on_duty = false;
     }
+    // Returns the moves within 50 minutes. The refusal shows with the first duty, and the loss later.
+    int moves_while_the_signer_refuses(Instance& holder, Instance& other) {
+        moves = 0;
+        holder.signer_refuses = other.signer_refuses = holder.loses_on_duty = true;
+        pass_slots(1);
+        other.loses_on_duty = true;
+        pass_slots(250);
+        return moves;
+    }
 };
 
 // Whether the secondary is on duty, and whether the primary accepts reports.
@@ -56,6 +65,16 @@ protected:
         int slots = 0;
         for (; slots < 20 && !standby.on_duty(); ++slots) pass_slots(1);
         return slots;
+    }
+
+    // Both instances are unable for three slots. The check for lost duties keeps failing afterwards.
+    void lose_duties_in_a_shared_outage() {
+        first.failing = second.failing = {Check::kBeaconNodes};
+        pass_slots(1);
+        active.loses_on_duty = true;
+        pass_slots(2);
+        active.state.outcome = validator::Outcome{.last_slot = Slot{slot}, .due = 16, .included = 10};
+        first.failing = second.failing = {};
     }
 
     // Compares what the instances predict for the status with what happens when the node on duty gets stuck.
@@ -292,6 +311,22 @@ TEST_P(EitherRole, EachGetsOneTryBeforeTheBackoff) {
     EXPECT_EQ(moves, 2);
 }
 
+TEST_P(EitherRole, LossesWhileNeitherWasAbleStartNoTry_ButTheNextLossDoes) {
+    lose_duties_in_a_shared_outage();
+    pass_slots(20);
+    EXPECT_EQ(moves, 0);
+    EXPECT_TRUE(active.coordinator->healthy());
+    active.state.outcome = validator::Outcome{.last_slot = Slot{slot}, .due = 17, .included = 10};
+    pass_slots(1);
+    EXPECT_EQ(moves, 1);
+}
+
+TEST_P(EitherRole, ASharedOutageExcusesLossesForOnlyTwoEpochs) {
+    lose_duties_in_a_shared_outage();
+    pass_slots(66);
+    EXPECT_EQ(moves, 1);
+}
+
 TEST_P(EitherRole, InstanceThatStillFailsDoesNotWinDutyBackWithAFewMoreBlocks) {
     active.failing = {Check::kClock};
     EXPECT_EQ(slots_until_move(), 1);
@@ -472,6 +507,19 @@ TEST_F(RunningPair, HandoverCarriesItsReason) {
     pass(3s);
     ASSERT_TRUE(first.on_duty());
     EXPECT_THAT(first.coordinator->changes().front().change.why, HasSubstr("has handed over duty: stopping"));
+}
+
+TEST_F(RunningPair, ASignerThatRefusesBothCostsOneTry_AndDefersNoFailback) {
+    EXPECT_EQ(moves_while_the_signer_refuses(first, second), 1);
+    for (Instance* one : {&first, &second}) one->signer_refuses = one->loses_on_duty = false;
+    pass_slots(30);
+    EXPECT_TRUE(first.on_duty());
+}
+
+TEST_F(RunningPair, ASignerThatRefusesBothCostsOneTry_AlsoWithTheSecondaryOnDuty) {
+    ASSERT_TRUE(request_duty(second));
+    pass_slots(2);
+    EXPECT_EQ(moves_while_the_signer_refuses(second, first), 1);
 }
 
 TEST_F(RunningPair, AfterATryFailbackWaitsForADay) {

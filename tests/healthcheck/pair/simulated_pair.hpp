@@ -10,6 +10,7 @@
 #include "healthcheck/pair/poll_exchange.hpp"
 #include "primary/traits.hpp"
 #include "secondary/traits.hpp"
+#include "shared/health/problems.hpp"
 
 namespace holdfast::healthcheck {
 
@@ -44,6 +45,11 @@ public:
             for (const Check id :
                  {Check::kBeaconNodes, Check::kHeadEvents, Check::kClock, Check::kCheckpoints, Check::kExecutionClients})
                 all.push_back({id, !failing.contains(id), "scripted"});
+            all.push_back({.id = Check::kRemoteSigners,
+                           .ok = !(signer_refuses && on_duty()),
+                           .detail = "scripted",
+                           .extent = validator::Extent::kPartial,
+                           .problem = health::ProblemCode::kSignerRefuses});
             return all;
         }
         [[nodiscard]] validator::Progress progress() const override { return state; }
@@ -61,6 +67,7 @@ public:
         std::string name;
         std::set<Check> failing;
         bool loses_on_duty{false};
+        bool signer_refuses{false};
         bool accepted{false};
         bool late{false};
         std::uint8_t branch{0};
