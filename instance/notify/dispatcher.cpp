@@ -19,13 +19,13 @@ constexpr Duration kFirstRetry = std::chrono::seconds{5};
 // After an outage, messages are delayed by a minute, or a tenth of its length, up to this.
 constexpr Duration kLastRetry = std::chrono::minutes{10};
 constexpr Duration kTooOld = std::chrono::hours{12};
-constexpr Duration kRetryAfterMax = std::chrono::hours{1};
+// A receiver must not silence alarms for longer. Discord's webhook URLs use version 6 of its API, which sends milliseconds.
+constexpr Duration kRetryAfterMax = std::chrono::minutes{1};
 constexpr std::size_t kExcerptMax = 200;
 constexpr Duration kLate = std::chrono::minutes{1};
 const char* const kHelp = "Notifications by result, sent or given_up, counted once per receiver";
 
-// The `Retry-After` header (RFC 9110, section 10.2.3) in seconds, the form that all supported services use. Zero if it is
-// missing or a date.
+// The `Retry-After` header (RFC 9110, section 10.2.3) in seconds. Zero if it is missing or a date.
 Duration retry_after_of(const net::HttpResponse& response) {
     const std::string_view text = net::find_header(response.headers, "retry-after").value_or("");
     std::int64_t seconds = 0;

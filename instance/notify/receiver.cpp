@@ -133,6 +133,13 @@ std::string json_document(const Sender& sender, const Notification& notification
     return json.take_line();
 }
 
+// Without `wait`, Discord also reports success for a message that it has not saved.
+std::string with_confirmation(const std::string& url) {
+    const std::vector<Parameter> parameters = parameters_of(url);
+    if (std::ranges::find(parameters, "wait", &Parameter::name) != parameters.end()) return url;
+    return net::join_url(url, "?wait=true");
+}
+
 std::string for_telegram(const Receiver& receiver, const std::string& text) {
     JsonWriter json;
     json.object([&] {
@@ -194,6 +201,7 @@ net::HttpRequest make_post(const Receiver& receiver, const Sender& sender, const
             request.body = for_telegram(receiver, line);
             break;
         case MessageFormat::kDiscord:
+            request.url = with_confirmation(receiver.url);
             json.object([&] {
                 json.member("content", for_discord(line));
                 json.object("allowed_mentions", [&] { json.array("parse", [] {}); });

@@ -32,7 +32,7 @@ class Services(Server):
 class _ServiceHandler(Handler):
     def do_POST(self):
         body = self.read_body().decode()
-        service = {"/topic": "ntfy", "/bot1:token/sendMessage": "telegram", "/api/webhooks/1/token": "discord",
+        service = {"/topic": "ntfy", "/bot1:token/sendMessage": "telegram", "/api/webhooks/1/token?wait=true": "discord",
                    "/services/T/B/token": "slack"}.get(self.path, self.path)
         self.server.requests[service] += 1
         if self.server.requests[service] == 1:

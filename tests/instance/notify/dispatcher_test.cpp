@@ -150,11 +150,11 @@ TEST_F(NotificationDispatcherTest, ARedirectIsReportedButNotFollowed) {
     EXPECT_THAT(services.delivered[kFailingUrl], ElementsAre(StartsWith("two")));
 }
 
-TEST_F(NotificationDispatcherTest, HonoursRetryAfter) {
+TEST_F(NotificationDispatcherTest, HonoursRetryAfter_ForAtMostAMinute) {
     services.statuses[kFailingUrl] = 429;
-    services.retry_after = "600";
+    services.retry_after = "1500";
     enqueue("one");
-    time.advance(seconds{599});
+    time.advance(seconds{59});
     EXPECT_EQ(services.attempts[kFailingUrl], 1);
     services.statuses[kFailingUrl] = 200;
     time.advance(seconds{2});

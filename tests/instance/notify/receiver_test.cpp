@@ -90,6 +90,13 @@ TEST(ReceiverTest, Discord_DisablesMentionsAndEscapesMarkup) {
     EXPECT_TRUE(document["allowed_mentions"]["parse"].empty());
 }
 
+TEST(ReceiverTest, Discord_IsAskedToConfirmTheMessage) {
+    const std::string url = "https://discord.com/api/webhooks/1/x";
+    EXPECT_EQ(post(url, "text").url, url + "?wait=true");
+    EXPECT_EQ(post(url + "?thread_id=5", "text").url, url + "?wait=true&thread_id=5");
+    EXPECT_EQ(post(url + "?wait=false", "text").url, url + "?wait=false");
+}
+
 TEST(ReceiverTest, Discord_EscapesCountTowardsTheLength) {
     for (const char* piece : {"_", "a_", "\u00FC_"}) {
         std::string text;
