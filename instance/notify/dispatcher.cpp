@@ -13,7 +13,13 @@ namespace holdfast::instance {
 
 namespace {
 
-constexpr Duration kDeliveryTimeout = std::chrono::seconds{10};
+// A receiver may have accepted a request that timed out, so every repetition can be a duplicate. The HTTP client notices a dead
+// connection much sooner than these limits.
+constexpr Duration kDeliveryTimeout = std::chrono::seconds{30};
+constexpr Duration kSlowDeliveryTimeout = std::chrono::minutes{2};
+constexpr Duration kSlowResponse = std::chrono::seconds{5};
+// Long enough for the next poll, and for its record to withdraw what the other instance has delivered.
+constexpr Duration kWaitForOther = std::chrono::seconds{3};
 constexpr Duration kPause = std::chrono::seconds{1};  // services accept about one message a second
 constexpr Duration kFirstRetry = std::chrono::seconds{5};
 // After an outage, messages are delayed by a minute, or a tenth of its length, up to this.
@@ -103,12 +109,20 @@ void NotificationDispatcher::withdraw(FaultId fault) {
 }
 
 bool NotificationDispatcher::idle() const {
-    return std::ranges::all_of(queues_, [](const auto& queue) { return !queue->sending && queue->waiting.empty(); });
+    return std::ranges::all_of(queues_, [](const auto& queue) { return !queue->sending_since && queue->waiting.empty(); });
 }
+
+bool NotificationDispatcher::awaits_response() const {
+    return std::ranges::any_of(queues_, [now = clock_.steady()](const auto& queue) {
+        return queue->sending_since && now - *queue->sending_since >= kSlowResponse;
+    });
+}
+
+void NotificationDispatcher::on_other_awaits_response() { paused_until_ = clock_.steady() + kWaitForOther; }
 
 std::string NotificationDispatcher::error() const {
     for (const std::unique_ptr<Queue>& queue : queues_) {
-        const bool is_current = queue->gave_up || queue->sending || !queue->waiting.empty();
+        const bool is_current = queue->gave_up || queue->sending_since || !queue->waiting.empty();
         if (queue->in_use && is_current && !queue->failures.why().empty())
             return queue->receiver.shown + ": " + queue->failures.why();
     }
@@ -121,18 +135,18 @@ void NotificationDispatcher::give_up(const Receiver& receiver, const QueuedMessa
 }
 
 Task<Result<void>> NotificationDispatcher::deliver(const Receiver& receiver, Notification notification, WallTime when) {
-    Delivery delivery = co_await send(receiver, std::move(notification), when);
+    Delivery delivery = co_await send(receiver, std::move(notification), when, kDeliveryTimeout);
     co_return std::move(delivery.outcome);
 }
 
 Task<NotificationDispatcher::Delivery> NotificationDispatcher::send(const Receiver& receiver, Notification notification,
-                                                                    WallTime when) {
+                                                                    WallTime when, Duration timeout) {
     // Mark a late message, or the reader would take it as current. The JSON format has its own timestamp.
     if (clock_.now() - when > kLate && receiver.format != MessageFormat::kJson) {
         notification.text += " (Delayed: this was at " + clock_text(when, clock_.now()) + " UTC.)";
     }
     net::HttpRequest request = make_post(receiver, sender_, notification, when);
-    const Result<net::HttpResponse> response = co_await http_.send(std::move(request), clock_.steady() + kDeliveryTimeout);
+    const Result<net::HttpResponse> response = co_await http_.send(std::move(request), clock_.steady() + timeout);
     if (!response) {
         co_return Delivery{failure(ErrorCode::kUnavailable, net::strike_out(response.error().message, receiver.secrets))};
     }
@@ -157,13 +171,17 @@ bool NotificationDispatcher::on_failure(Queue& queue, QueuedMessage message, con
 Task<void> NotificationDispatcher::run_queue(Queue& queue) {
     for (Duration retry = kFirstRetry;;) {
         while (queue.waiting.empty()) co_await queue.more.wait();
-        std::optional<QueuedMessage> message = queue.waiting.take(in_doubt_, clock_.steady());
+        const SteadyTime start = clock_.steady();
+        std::optional<QueuedMessage> message;
+        if (start >= paused_until_) message = queue.waiting.take(in_doubt_, start);
         Duration pause = kPause;
         if (message) {
             if (message->notification.state == Notification::State::kEvent) message->notification.effect = effect_;
-            queue.sending = true;
-            const Delivery delivery = co_await send(queue.receiver, message->notification, message->when);
-            queue.sending = false;
+            const Duration timeout = queue.is_slow ? kSlowDeliveryTimeout : kDeliveryTimeout;
+            queue.sending_since = start;
+            const Delivery delivery = co_await send(queue.receiver, message->notification, message->when, timeout);
+            queue.sending_since.reset();
+            queue.is_slow = clock_.steady() - start >= kDeliveryTimeout;
             if (delivery.outcome) {
                 sent_.add();
                 queue.gave_up = false;

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -40,6 +41,8 @@ public:
     // See Warnings::take_withdrawn() and Warnings::in_doubt().
     void withdraw(FaultId fault);
     void set_in_doubt(const std::set<FaultId>& faults) { in_doubt_ = faults; }
+    // Call with each report of the other instance that says so. Deliveries wait, because they would probably be duplicates.
+    void on_other_awaits_response();
     // For --check: sends one notification immediately. Fails with kUnavailable or kRefused; the message has no secrets.
     Task<Result<void>> deliver(const Receiver& receiver, Notification notification, WallTime when);
 
@@ -47,6 +50,8 @@ public:
     [[nodiscard]] bool idle() const;
     // It is idle, and the last one was not given up.
     [[nodiscard]] bool delivered() const { return idle() && error().empty(); }
+    // A request has been open for several seconds.
+    [[nodiscard]] bool awaits_response() const;
     // Why a receiver did not get its last message; empty if all did.
     [[nodiscard]] std::string error() const;
 
@@ -62,7 +67,8 @@ private:
         Notifier more;
         LogThrottle failures;
         bool in_use{true};
-        bool sending{false};
+        std::optional<SteadyTime> sending_since;
+        bool is_slow{false};  // its last request took the usual timeout, or longer
         bool gave_up{false};
     };
 
@@ -75,10 +81,11 @@ private:
     std::vector<std::unique_ptr<Queue>> queues_;
     std::set<FaultId> in_doubt_;
     std::string effect_;
+    SteadyTime paused_until_{};
     TaskGroup* tasks_{nullptr};
 
     Task<void> run_queue(Queue& queue);
-    Task<Delivery> send(const Receiver& receiver, Notification notification, WallTime when);
+    Task<Delivery> send(const Receiver& receiver, Notification notification, WallTime when, Duration timeout);
     // Returns whether it is to be tried again.
     bool on_failure(Queue& queue, QueuedMessage message, const Error& error);
     void give_up(const Receiver& receiver, const QueuedMessage& message, const std::string& why);

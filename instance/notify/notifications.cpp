@@ -128,6 +128,7 @@ void Notifications::on_report(const healthcheck::PairReport& report) {
         other_ = std::move(record).value();
         other_record_ = report.notifications;
     }
+    if (other_.awaits_response) dispatcher_.on_other_awaits_response();
     events_.on_other(other_, clock_.steady());
 }
 
@@ -135,6 +136,7 @@ healthcheck::PairReport Notifications::add_record(healthcheck::PairReport report
     if (!has_receivers()) return report;
     NotificationRecord record = events_.record();
     record.delivered = dispatcher_.delivered();
+    record.awaits_response = dispatcher_.awaits_response();
     report.notifications = render(record);
     return report;
 }

@@ -39,6 +39,7 @@ void notification_record_fields(json::Fields& fields, NotificationRecord& record
     fields.omit_empty("activations", record.activations);
     fields.omit_empty("exits", record.exits);
     fields.omit_empty("delivered", record.delivered);
+    fields.omit_empty("awaits_response", record.awaits_response);
 }
 constexpr json::Object kNotificationRecordJson{notification_record_fields,
                                                {"the record of notifications", json::Strictness::kExtensible, true}};

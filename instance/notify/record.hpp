@@ -36,9 +36,10 @@ struct NotificationRecord {
     std::optional<Epoch> activations{};
     std::optional<Epoch> exits{};
     std::optional<WallTime> failing_since{};  // the first of the starts that have failed since the last good one
-    // These two are not stored.
-    bool delivered{false};       // the receivers have accepted everything
-    std::uint64_t summaries{0};  // delivered by this process
+    // These are not stored.
+    bool delivered{false};        // the receivers have accepted everything
+    std::uint64_t summaries{0};   // delivered by this process
+    bool awaits_response{false};  // a slow receiver has not responded yet
     friend bool operator==(const NotificationRecord&, const NotificationRecord&) = default;
 };
 
