@@ -1240,7 +1240,7 @@ constexpr std::array kProblemRows{
                .urgency = Urgency::kAdvice,
                .event = "",
                .sentence = "pings are not being delivered",
-               .action = "Check the Internet connection and the ping URL.",
+               .action = "Check the Internet connection and the ping URL. If the monitor is paused, resume it.",
                .needs_detail = true},
 };
 

@@ -30,11 +30,14 @@ struct AlarmQuestion {
 constexpr std::array kAlarmQuestions{
     AlarmQuestion{keymanager::kNotifyOption, "Notification URL",
                   "Notifications report problems to your phone, through ntfy (https://ntfy.sh/TOPIC), Telegram, Discord or "
-                  "Slack.",
+                  "Slack. For your own ntfy server, enter `ntfy URL`.",
                   "a test notification", "Check that it has arrived."},
     AlarmQuestion{keymanager::kPingUrlOption, "Ping URL",
-                  "Pings let Healthchecks or Uptime Kuma alert you when Holdfast cannot, as in a power cut.", "a test ping",
-                  "Check that the monitor shows it. Further pings follow while validators attest."}};
+                  "Pings let Healthchecks or Uptime Kuma alert you when Holdfast cannot, as in a power cut. Set the monitor to "
+                  "raise an alarm after 30 minutes without a ping.",
+                  "a test ping",
+                  "Check that the monitor shows it. Further pings follow while validators attest. If you pause the monitor "
+                  "until then, remember to resume it."}};
 
 bool test_alarm(const AlarmQuestion& question, const AlarmValue& value, const std::string& sender) {
     net::HttpClientOptions options;
