@@ -122,7 +122,7 @@ void test_node(const NodeResponses& all, std::size_t node, Checklist& list) {
         first_problem(all, [node](const NodesView& view) { return view.nodes[node].idle ? view.obstacle(node) : ""; });
     if (!idle.empty()) list.add({name + ": recent attestations", idle});
     const std::string difference = first_problem(all, [node](const NodesView& view) { return view.difference(node); });
-    list.add({name + ": lock and fee recipients",
+    list.add({name + ": lock, fee recipients and builders",
               all[node].locks_differ ? "the two machines of its pair have different locks" : difference});
     if (const auto& view = all[node].view; view && !view->checkpoints.empty())
         list.add({name + ": checkpoints", checkpoint_problem(all, *view)});

@@ -23,6 +23,17 @@ Root hash_fee_recipients(const ClusterLock& lock, const duties::ProposerSettings
     return ethereum::sha256(all);
 }
 
+// A node rejects a builder's block unless builders are on for that validator. The other builder settings only affect its own
+// choice.
+Root hash_builder_use(const ClusterLock& lock, const duties::ProposerSettings& proposers) {
+    std::vector<std::uint8_t> all;
+    for (const DistributedValidator& validator : lock.validators) {
+        all.push_back(proposers.uses_builder(validator.key) ? 1 : 0);
+        all.push_back(proposers.bid_terms(validator.key).enabled ? 1 : 0);
+    }
+    return ethereum::sha256(all);
+}
+
 }  // namespace
 
 Result<DistributedRuntime::Files> DistributedRuntime::read(const std::string& folder) {
@@ -132,6 +143,7 @@ Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const va
         node_->set_share_obstacles(state.obstacles);
         transport_.set_validators_in_use(state.validators_in_use);
         transport_.set_fee_recipients(hash_fee_recipients(folder_.lock, proposers));
+        transport_.set_builders(hash_builder_use(folder_.lock, proposers));
         if (const auto data = engine.duties()->attestation().checkpoints().latest())
             transport_.set_checkpoints(data->target.epoch, ethereum::ssz::hash_tree_root(*data));
         const bool is_new = std::exchange(reported, state.obstacles) != state.obstacles;

@@ -110,21 +110,31 @@ Task<void> RegistrationFollower::exchange() {
     co_await sleep_for(deps_.clock, deps_.settings.cluster->chain.slot_duration / 24);
     std::vector<std::string> received = deps_.peers.take_registrations();
     if (!received.empty()) co_await update(std::move(received));
-    compare_fee_recipients();
+    compare_settings();
 }
 
-void RegistrationFollower::compare_fee_recipients() {
+void RegistrationFollower::compare_settings() {
     const NodesView view = deps_.peers.view();
-    std::string nodes;
-    for (std::size_t node = 0; node < view.nodes.size(); ++node) {
-        if (view.nodes[node].heard && view.nodes[node].other_fee_recipients)
-            nodes.append(nodes.empty() ? "" : ", ").append(name_of_node(node));
+    const auto nodes_with = [&view](bool NodeView::*difference) {
+        std::string nodes;
+        for (std::size_t node = 0; node < view.nodes.size(); ++node) {
+            if (view.nodes[node].heard && view.nodes[node].*difference)
+                nodes.append(nodes.empty() ? "" : ", ").append(name_of_node(node));
+        }
+        return nodes;
+    };
+    const std::string by_fee_recipients = nodes_with(&NodeView::other_fee_recipients);
+    const std::string by_builders = nodes_with(&NodeView::other_builders);
+    differing_slots_ = by_fee_recipients.empty() && by_builders.empty() ? 0 : differing_slots_ + 1;
+    if (differing_slots_ < kDifferingSlotsMax) {
+        state_.conflict.clear();
+    } else if (by_fee_recipients.empty()) {
+        state_.conflict = "this node has other builder settings than " + by_builders +
+                          ": turn builders on for the same validators on all nodes";
+    } else {
+        state_.conflict = "this node has other fee recipients than " + by_fee_recipients + ": copy the newest " +
+                          kOverridesFile + " to all nodes, or sign a newer change if two have the same timestamp";
     }
-    differing_slots_ = nodes.empty() ? 0 : differing_slots_ + 1;
-    state_.conflict.clear();
-    if (differing_slots_ < kDifferingSlotsMax) return;
-    state_.conflict = "this node has other fee recipients than " + nodes + ", so blocks can be missed: copy the newest " +
-                      kOverridesFile + " to all nodes, or sign a newer change if two have the same timestamp";
 }
 
 std::string ineffective_settings_warning(const duties::ValidatorRegistry& registry) {

@@ -41,14 +41,14 @@ private:
     instance::SourceState state_;
     std::optional<RegistrationStore> store_;  // in use by disk_ while state_.busy_since is set
     LogThrottle save_problem_;
-    std::size_t differing_slots_{0};  // in a row, in which a peer had other fee recipients
+    std::size_t differing_slots_{0};  // in a row, in which a peer had other fee recipients or builder settings
     WorkerPool disk_{1};
 
     void apply();
     Task<void> save_and_report();
     Task<void> update(std::vector<std::string> of_peers);
     Task<void> exchange();
-    void compare_fee_recipients();
+    void compare_settings();
 };
 
 // Names the sources whose fee recipient or gas limit a DV node ignores; empty if there are none.

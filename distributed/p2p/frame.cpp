@@ -220,7 +220,9 @@ std::string write_node_status(const NodeStatus& status) {
     append_number(bytes, status.configuration.validators);
     append_number(bytes, status.configuration.lock);
     append_number(bytes, status.configuration.fee_recipients);
-    if (status.registrations) append_number(bytes, *status.registrations);
+    if (!status.registrations) return bytes;
+    append_number(bytes, *status.registrations);
+    append_number(bytes, status.configuration.builders);
     return bytes;
 }
 
@@ -244,6 +246,7 @@ Result<NodeStatus> read_node_status(std::string_view bytes) {
     if (reader.left() >= sizeof(std::uint32_t) + 2 * sizeof(std::uint64_t)) {
         status.configuration = {reader.number<std::uint32_t>(), reader.number<std::uint64_t>(), reader.number<std::uint64_t>()};
         if (reader.left() >= sizeof(std::uint64_t)) status.registrations = reader.number<std::uint64_t>();
+        if (reader.left() >= sizeof(std::uint64_t)) status.configuration.builders = reader.number<std::uint64_t>();
     }
     HOLDFAST_TRY(end_extension(reader));
     return status;

@@ -82,6 +82,8 @@ struct NodeConfiguration {
     std::uint32_t validators{0};      // in the lock
     std::uint64_t lock{0};            // short_hash() of the lock hash
     std::uint64_t fee_recipients{0};  // short_hash() of the hash of those in force; 0 until they are known
+    // Likewise, of which validators accept builders' blocks. It follows NodeStatus::registrations, and 0.5.1 does not send it.
+    std::uint64_t builders{0};
     friend bool operator==(const NodeConfiguration&, const NodeConfiguration&) = default;
 };
 // The first eight bytes, which are enough to notice a mistake.

@@ -110,6 +110,7 @@ public:
     using TestHandler = std::function<Task<Result<std::string>>()>;
     void on_test(TestHandler handler) { test_handler_ = std::move(handler); }
     void set_fee_recipients(const Root& hash) { settings_.configuration.fee_recipients = short_hash(hash); }
+    void set_builders(const Root& hash) { settings_.configuration.builders = short_hash(hash); }
     // This node's overrides, for RegistrationExchange.
     void set_registrations(const std::vector<SignedRegistration>& overrides);
     // One round of RegistrationExchange; call it once per slot.

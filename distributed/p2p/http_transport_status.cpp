@@ -197,8 +197,11 @@ NodeView HttpTransport::view_of_peer(std::size_t node) const {
         const NodeConfiguration& theirs = peer.status->configuration;
         seen.validators = theirs.validators;
         seen.other_lock = theirs.validators == ours.validators && theirs.lock != ours.lock;
-        seen.other_fee_recipients = theirs.lock == ours.lock && theirs.fee_recipients != 0 && ours.fee_recipients != 0 &&
-                                    theirs.fee_recipients != ours.fee_recipients;
+        const auto differs = [&](std::uint64_t NodeConfiguration::*hash) {
+            return theirs.lock == ours.lock && theirs.*hash != 0 && ours.*hash != 0 && theirs.*hash != ours.*hash;
+        };
+        seen.other_fee_recipients = differs(&NodeConfiguration::fee_recipients);
+        seen.other_builders = differs(&NodeConfiguration::builders);
         if (seen.other_lock || (seen.validators > 0 && seen.validators < validators_in_use_))
             seen.readiness->add(Obstacle::kMissingShares);
     }

@@ -83,9 +83,13 @@ std::string NodesView::difference(std::size_t node) const {
     if (seen.other_lock)
         return name + " has other added validators than " + name_of_node(me) +
                ": use the folders of one ceremony, and delete none";
-    if (!seen.other_fee_recipients) return "";
-    return name + " has other fee recipients than " + name_of_node(me) +
-           ", so blocks can be missed: install the same builder_registrations_overrides.json on all nodes";
+    if (seen.other_fee_recipients) {
+        return name + " has other fee recipients than " + name_of_node(me) +
+               ", so blocks can be missed: install the same builder_registrations_overrides.json on all nodes";
+    }
+    if (!seen.other_builders) return "";
+    return name + " has other builder settings than " + name_of_node(me) +
+           ", so blocks can be missed: turn builders on for the same validators on all nodes";
 }
 
 std::size_t NodesView::signers() const {

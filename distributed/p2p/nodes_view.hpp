@@ -45,6 +45,7 @@ struct NodeView {
     std::size_t validators{0};  // in its lock; 0 unless it reports them
     bool other_lock{false};     // with as many validators as ours
     bool other_fee_recipients{false};
+    bool other_builders{false};  // it has builders on where we have them off, or the reverse
     friend bool operator==(const NodeView&, const NodeView&) = default;
 
     [[nodiscard]] bool is_incompatible() const { return foreign || (heard && is_unsupported_release(version)); }
@@ -69,7 +70,8 @@ struct NodesView {
     [[nodiscard]] bool receives(std::size_t node) const;
     // Why the node cannot sign together with this one. Empty if it can.
     [[nodiscard]] std::string obstacle(std::size_t node) const;
-    // How the node's lock or fee recipients differ from ours; empty if they do not, or if it has more validators.
+    // How the node's lock, fee recipients or builder settings differ from ours; empty if they do not, or if it has more
+    // validators.
     [[nodiscard]] std::string difference(std::size_t node) const;
     // The number of nodes without an obstacle, this one included.
     [[nodiscard]] std::size_t signers() const;

@@ -98,6 +98,7 @@ void node_view_fields(json::Fields& fields, NodeView& node) {
     fields.omit_empty("validators", node.validators, json::kCount);
     fields.omit_empty("other_lock", node.other_lock);
     fields.omit_empty("other_fee_recipients", node.other_fee_recipients);
+    fields.omit_empty("other_builders", node.other_builders);
     fields.omit_empty("readiness", node.readiness, json::Object{readiness_fields});
     fields.optional("participation", node.participation, json::Format<Participation>{read_participation, write_participation});
 }

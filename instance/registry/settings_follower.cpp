@@ -10,6 +10,7 @@
 #include "shared/base/text.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/ethereum/hash.hpp"
+#include "shared/health/problems.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/fee_recipient_file.hpp"
 #include "shared/signing/safety_rule.hpp"
@@ -264,7 +265,10 @@ std::vector<validator::HealthCheck> SettingsFollower::checks() const {
     }
     if (!problems.empty()) return {{health::Check::kProposerSettings, false, problems + "the last valid version stays in use"}};
     for (const SourceState* source : followed) {
-        if (!source->conflict.empty()) return {{health::Check::kProposerSettings, false, source->conflict}};
+        if (source->conflict.empty()) continue;
+        return {{.id = health::Check::kProposerSettings,
+                 .detail = source->conflict,
+                 .problem = health::ProblemCode::kDvSettingsDiffer}};
     }
     if (const std::optional<PublicKey> key = registry_.key_enabled_again()) {
         return {{health::Check::kProposerSettings, false, to_hex(*key) + " is enabled again, but signs only after a restart"}};

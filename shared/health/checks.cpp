@@ -124,7 +124,7 @@ constexpr std::array kCheckRows{
              .name = "proposer_settings",
              .impact = Impact::kWarning,
              .passes = "every settings file or URL, and a DV node's overrides file, is readable and valid, no edit is "
-                       "overridden or lost, and DV peers have the same fee recipients"},
+                       "overridden or lost, and DV peers have the same fee recipients and builder settings"},
     CheckRow{.id = Check::kValidators,
              .name = "validators",
              .impact = Impact::kWarning,

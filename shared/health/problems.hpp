@@ -91,6 +91,7 @@ enum class ProblemCode : std::uint8_t {
     kOtherCluster,
     kUnsupportedRelease,
     kSettingsNotUpdated,
+    kDvSettingsDiffer,
     kReplacementUnfinished,
     kEditNotLoaded,
     kNoFeeRecipient,

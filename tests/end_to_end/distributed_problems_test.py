@@ -1,5 +1,6 @@
 """Goal: a DV node reports its own and its peers' problems from the same list as a pair. Method: four nodes in virtual time."""
 from harness import clock
+from harness.cluster import Primary
 from harness.rig import RigTest
 from harness.shares import start_nodes
 from harness.webhook import Receiver
@@ -42,6 +43,15 @@ class ProblemsTest(RigTest):
         clock.sleep(400)
         self.assertEqual(self.causes(), [])
         self.assertCountEqual(self.sent(), ["resolved info dv_peer_down 3", "resolved info too_few_dv_peers"])
+
+    def test_a_node_with_other_builder_settings_is_named(self) -> None:
+        odd = self.peers[3]
+        odd.instance.process.stop()
+        Primary(self.run_, self.chain.nodes[3:], odd.keystores, odd.protectors, ["--dv-node-dir", odd.folder, "--builder"], instance="node3")
+        clock.sleep(240)
+        self.assertEqual((self.causes(), self.sent()), (["dv_settings_differ"], ["open warning dv_settings_differ"]))
+        self.assertIn("other builder settings than node 3", self.texts[0])
+        self.assertIn("node 3 has other builder settings", self.holdfast("distributed", "test", self.peers[0].folder, code=1))
 
     def test_a_node_without_its_beacon_node_does_not_claim_that_the_validators_have_stopped(self) -> None:
         clock.sleep(120)

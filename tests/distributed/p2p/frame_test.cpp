@@ -113,7 +113,10 @@ TEST(Extension, NodeStatus_HasAFixedLayoutThatHeartbeatReadersReject) {
     const std::string released = write_node_status(with_count);  // as sent by 0.3.0
     EXPECT_EQ(read_node_status(released).value(), with_count);
     with_count.registrations = 5;
-    EXPECT_EQ(write_node_status(with_count), (released + std::string{"\x05\0\0\0\0\0\0\0", 8}));
+    const std::string without_builders = released + std::string{"\x05\0\0\0\0\0\0\0", 8};  // as sent by 0.5.0
+    EXPECT_EQ(read_node_status(without_builders).value(), with_count);
+    with_count.configuration.builders = 6;
+    EXPECT_EQ(write_node_status(with_count), (without_builders + std::string{"\x06\0\0\0\0\0\0\0", 8}));
     EXPECT_EQ(read_node_status(write_node_status(with_count) + "fields of a later release").value(), with_count);
     for (std::size_t size = 0; size < bytes.size(); ++size) EXPECT_FALSE(read_node_status(bytes.substr(0, size))) << size;
 }
