@@ -364,16 +364,18 @@ StatusSnapshot Program::snapshot() const {
     if (chain_->block() > 0) snapshot.vault_problems = vault_problems();
     snapshot.oracles_problem = chain_->oracles_problem();
     snapshot.beacon_problem = chain_->beacon().problem();
+    snapshot.overdue_registrations = reports_.overdue_registrations();
     snapshot.block = chain_->block();
     snapshot.oracles = chain_->oracles().get();
     return snapshot;
 }
 
 Task<net::Reply> Program::handle(net::ServerRequest request, Listener listener) {
-    // For a load balancer in front of several relayers.
+    // For a load balancer in front of several relayers. It must keep passing on the signatures that a registration waits for.
     if (request.path == "/healthz") {
-        net::Reply reply = co_await handle_health(std::move(request));
-        co_return reply;
+        StatusSnapshot now = snapshot();
+        now.overdue_registrations.clear();
+        co_return json(problems_of(now).empty() ? 200 : 503, health_value(now));
     }
     net::Reply reply = co_await service_->handle(std::move(request), listener);
     co_return reply;

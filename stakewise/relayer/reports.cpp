@@ -4,6 +4,14 @@
 
 namespace holdfast::relayer {
 
+namespace {
+
+constexpr Duration kRegistrationOverdue = std::chrono::minutes{5};
+// The operator asks in every block for as long as the vault has enough ETH.
+constexpr Duration kOperatorStoppedAsking = std::chrono::minutes{5};
+
+}  // namespace
+
 void Reports::on_share(const Node& node, ShareResult result, const std::string& why) {
     NodeReport& report = nodes_[node];
     LogThrottle& complaint = complaints_[node];
@@ -39,6 +47,24 @@ void Reports::on_manager_signature(std::string_view call) {
         .counter("holdfast_relayer_manager_signatures_total", "Signatures of the validators manager",
                  {{"call", std::string{call}}})
         .add();
+}
+
+void Reports::on_unserved(const Address& vault, std::string why) {
+    const SteadyTime now = clock_.steady();
+    const auto known = unserved_.find(vault);
+    const bool continues = known != unserved_.end() && now - known->second.last <= kOperatorStoppedAsking;
+    unserved_.insert_or_assign(vault, Unserved{continues ? known->second.first : now, now, std::move(why)});
+}
+
+std::vector<std::string> Reports::overdue_registrations() const {
+    std::vector<std::string> sentences;
+    for (const auto& [vault, unserved] : unserved_) {
+        const Duration waited = unserved.last - unserved.first;
+        if (waited < kRegistrationOverdue || clock_.steady() - unserved.last > kOperatorStoppedAsking) continue;
+        sentences.push_back("the operator has waited " + std::to_string(waited / std::chrono::minutes{1}) +
+                            " minutes for a validator of the vault " + to_hex(vault) + ": " + unserved.why);
+    }
+    return sentences;
 }
 
 }  // namespace holdfast::relayer

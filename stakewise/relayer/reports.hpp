@@ -1,14 +1,16 @@
-// Per-node results of partial signatures, for the log, /status and metrics.
+// Per-node results of partial signatures, and per-vault results of registration requests, for the log, /status and metrics.
 #pragma once
 
 #include <map>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "shared/base/log_throttle.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/time.hpp"
+#include "shared/base/types.hpp"
 #include "stakewise/relayer/node_names.hpp"
 
 namespace holdfast::relayer {
@@ -45,12 +47,25 @@ public:
     // `call`: "register", "fund", ...
     void on_manager_signature(std::string_view call);
 
+    // The operator asked for validators of this vault, and got none.
+    void on_unserved(const Address& vault, std::string why);
+    void on_served(const Address& vault) { unserved_.erase(vault); }
+    // A sentence for each vault whose operator is still asking, and has got nothing for several minutes.
+    [[nodiscard]] std::vector<std::string> overdue_registrations() const;
+
 private:
+    struct Unserved {
+        SteadyTime first;
+        SteadyTime last;
+        std::string why;
+    };
+
     Metrics& metrics_;
     Clock& clock_;
     NodeNames names_;
     std::map<Node, NodeReport> nodes_;
     std::map<Node, LogThrottle> complaints_;
+    std::map<Address, Unserved> unserved_;
 };
 
 }  // namespace holdfast::relayer

@@ -162,12 +162,12 @@ Task<net::Reply> Service::register_validators(std::string text) {
     if (body.good() && !deps_.registry.has_vault(batch.vault)) body.add_error({"vault"}, unknown_vault(batch.vault));
     if (!body.good()) co_return body.refusal();
 
-    if (deps_.chain.is_catching_up()) co_return refusal(kUnavailable, deps_.chain.problem());
+    if (deps_.chain.is_catching_up()) co_return refuse_registration(batch.vault, deps_.chain.problem());
     const Result<void> checked = co_await check_keys();
-    if (!checked) co_return refusal(kUnavailable, checked.error().message);
+    if (!checked) co_return refuse_registration(batch.vault, checked.error().message);
     Result<Chain::Head> head = co_await update_chain();
     const SteadyTime updated = deps_.clock.steady();
-    if (!head) co_return refusal(kUnavailable, head.error().message);
+    if (!head) co_return refuse_registration(batch.vault, head.error().message);
     const std::vector<PublicKey> keys =
         deps_.registry.request_registration(batch.vault, batch.start, batch.type, batch.amounts, deps_.clock.now());
     if (keys.empty())
@@ -182,12 +182,26 @@ Task<net::Reply> Service::register_validators(std::string text) {
     co_await wait_for(keys, std::move(batch_copy), deadline);
     // Sign for the current deposit root, and leave out keys that have received a deposit since.
     if (deps_.clock.steady() - updated > kHeadReuseMax) head = co_await update_chain();
-    if (!head) co_return refusal(kUnavailable, head.error().message);
+    if (!head) co_return refuse_registration(batch.vault, head.error().message);
     std::vector<PublicKey> signed_keys = ready(keys, batch);
     log_missing(keys, signed_keys.size());
+    if (!batch.amounts.empty()) report_outcome(batch.vault, keys, !signed_keys.empty());
     // The operator registers what it gets, and asks for the rest next time.
     if (is_ambiguous_batch(batch.type, signed_keys.size())) signed_keys.pop_back();
     co_return registration(signed_keys, batch, head.value());
+}
+
+net::HttpResponse Service::refuse_registration(const Address& vault, const std::string& why) {
+    deps_.reports.on_unserved(vault, why);
+    return refusal(kUnavailable, why);
+}
+
+// Unless the request was served, the first of `keys` is what it waits for.
+void Service::report_outcome(const Address& vault, const std::vector<PublicKey>& keys, bool served) {
+    if (served) return deps_.reports.on_served(vault);
+    if (keys.empty()) return deps_.reports.on_unserved(vault, "all its validators already have a deposit");
+    const Validator& first = *deps_.registry.find(keys.front());
+    deps_.reports.on_unserved(vault, missing_text(first, deps_.chain.oracles() != nullptr, deps_.reports.names()));
 }
 
 Task<void> Service::wait_for(const std::vector<PublicKey>& keys, Registration batch, SteadyTime deadline) {
@@ -359,7 +373,7 @@ Task<net::Reply> Service::prepare_exits(std::string text) {
     changed_.notify_all();
     work_.notify_all();
     Json::Value output;
-    bool all = true;
+    std::vector<PublicKey> waiting;
     for (const PublicKey& key : keys) {
         const Validator& one = *deps_.registry.find(key);
         const bool ready = deps_.registry.is_ready(one, deps_.chain.oracles().get());
@@ -367,9 +381,11 @@ Task<net::Reply> Service::prepare_exits(std::string text) {
         entry["public_key"] = to_hex(key);
         entry["oracles_exit_signature_shares"] = ready ? oracle_shares_value(*one.split) : Json::Value{};
         output["validators"].append(std::move(entry));
-        all = all && ready;
+        if (!ready) waiting.push_back(key);
     }
-    output["ready"] = all;
+    output["ready"] = waiting.empty();
+    // This operator registers only whole batches.
+    if (!keys.empty()) report_outcome(deps_.registry.find(keys.front())->known.vault, waiting, waiting.empty());
     co_return json(output);
 }
 

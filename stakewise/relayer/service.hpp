@@ -76,6 +76,8 @@ private:
     Task<net::Reply> run_operator_call(const std::string& path, std::string text);
     void log_refusal(const net::ServerRequest& request, const net::HttpResponse& response);
     Task<net::Reply> register_validators(std::string text);
+    [[nodiscard]] net::HttpResponse refuse_registration(const Address& vault, const std::string& why);
+    void report_outcome(const Address& vault, const std::vector<PublicKey>& keys, bool served);
     Task<Result<Chain::Head>> update_chain();
     Task<Result<void>> check_keys();
     Task<void> wait_for(const std::vector<PublicKey>& keys, Registration batch, SteadyTime deadline);

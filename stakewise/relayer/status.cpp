@@ -42,6 +42,7 @@ std::vector<std::string> problems_of(const StatusSnapshot& snapshot) {
     if (snapshot.oracles == nullptr && snapshot.oracles_problem.empty())
         problems.emplace_back("the oracle configuration is not loaded yet");
     problems.insert(problems.end(), snapshot.vault_problems.begin(), snapshot.vault_problems.end());
+    problems.insert(problems.end(), snapshot.overdue_registrations.begin(), snapshot.overdue_registrations.end());
     return problems;
 }
 

@@ -21,6 +21,7 @@ struct StatusSnapshot {
     const Oracles* oracles{nullptr};
     std::string beacon_problem{};               // why keys cannot be checked for deposits
     std::vector<std::string> vault_problems{};  // a wrong or unverified validators manager or fee recipient
+    std::vector<std::string> overdue_registrations{};
 };
 
 // The reasons why the relayer is not ready; empty if it is ready.

@@ -17,10 +17,7 @@ namespace {
 using page::Html;
 using page::Problem;
 
-// A request that has waited this long for signatures is shown as a warning.
-constexpr Duration kWaitWarningAfter = std::chrono::minutes{2};
-
-std::vector<Problem> find_all(const StatusSnapshot& snapshot, const Registry& registry, const Reports& reports, WallTime now) {
+std::vector<Problem> find_all(const StatusSnapshot& snapshot, const Reports& reports) {
     std::vector<Problem> problems;
     for (const std::string& message : problems_of(snapshot)) {
         const bool of_vault = std::ranges::count(snapshot.vault_problems, message) > 0;
@@ -34,16 +31,6 @@ std::vector<Problem> find_all(const StatusSnapshot& snapshot, const Registry& re
                             report.why,
                             "The sidecar has the keys of another node or cluster. Configure it with this node's key shares.",
                             {}});
-    }
-    for (const Validator& one : registry.validators()) {
-        if (!one.requested || registry.is_ready(one, snapshot.oracles) || now - one.requested->first <= kWaitWarningAfter)
-            continue;
-        problems.push_back({false,
-                            "The operator has waited for signatures for " + page::age_text(now - one.requested->first),
-                            missing_text(one, snapshot.oracles != nullptr, reports.names()),
-                            "Check that the sidecars of these nodes are running and can reach the relayer.",
-                            {}});
-        break;  // the others wait for the same nodes
     }
     return problems;
 }
@@ -102,7 +89,7 @@ void write_waiting(Html& html, const StatusSnapshot& snapshot, const Registry& r
 }  // namespace
 
 page::Content status_page(const StatusSnapshot& snapshot, const Registry& registry, const Reports& reports, WallTime now) {
-    const std::vector<Problem> problems = find_all(snapshot, registry, reports, now);
+    const std::vector<Problem> problems = find_all(snapshot, reports);
     const bool ready = problems_of(snapshot).empty();
     page::Content content;
     content.overall_status = problems.empty() ? page::PageStatus::kGood

@@ -41,9 +41,27 @@ TEST_F(StatusTest, MissingNodesAreNamed) {
     EXPECT_THAT(json(), HasSubstr(missing));
     EXPECT_THAT(page(), HasSubstr(missing));
     EXPECT_THAT(page(), HasSubstr("<h1>Ready to register validators</h1>"));
-    time.advance(std::chrono::minutes{3});
-    EXPECT_THAT(page(), HasSubstr("<h1>Ready to register validators, with 1 warning</h1>"));
-    EXPECT_THAT(page(), HasSubstr("The operator has waited for signatures for 3 min"));
+}
+
+TEST_F(StatusTest, ARegistrationThatIsNotServedIsAProblem_WhileTheOperatorAsks) {
+    const auto ask_for_minutes = [this](int minutes) {
+        for (int i = 0; i < minutes; ++i) {
+            time.advance(std::chrono::minutes{1});
+            reports.on_unserved(kVault, "node 3 is missing");
+        }
+        snapshot.overdue_registrations = reports.overdue_registrations();
+        return problems_of(snapshot).size();
+    };
+    EXPECT_EQ(ask_for_minutes(5), 0U);
+    EXPECT_EQ(ask_for_minutes(1), 1U);
+    EXPECT_THAT(page(), HasSubstr("<h1>Not ready</h1>"));
+    EXPECT_THAT(json(), HasSubstr("waited 5 minutes for a validator of the vault " + to_hex(kVault) + ": node 3 is missing"));
+    reports.on_served(kVault);
+    EXPECT_EQ(ask_for_minutes(5), 0U);
+    EXPECT_EQ(ask_for_minutes(1), 1U);
+    time.advance(std::chrono::minutes{6});
+    EXPECT_EQ(ask_for_minutes(0), 0U);
+    EXPECT_EQ(ask_for_minutes(5), 0U);
 }
 
 TEST_F(StatusTest, ShowsProblemsAndInvalidSignatures) {
