@@ -23,3 +23,4 @@ holdfast_python_test(end_to_end_hold_reports MODULE hold_reports_test LABELS pro
 holdfast_python_test(end_to_end_few_validators MODULE few_validators_test LABELS process end_to_end)
 holdfast_python_test(incident_verdict MODULE incident_verdict_test LABELS unit end_to_end)
 holdfast_python_test(end_to_end_slow_receiver MODULE slow_receiver_test LABELS process end_to_end)
+holdfast_python_test(end_to_end_hanging_signer MODULE hanging_signer_test LABELS process end_to_end)

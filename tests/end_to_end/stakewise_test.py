@@ -53,6 +53,20 @@ class Vault(Case):
         status, response = self.operator.ask("/withdraw", public_keys=compounding, amounts=[0])
         self.operator.accept(self.world.nonce.to_bytes(32, "big"), listed, response["validators_manager_signature"])
 
+    def test_a_registration_that_is_not_served_is_a_problem(self):
+        self.assert_registered([ONE])
+        for sidecar in self.sidecars[2:]:
+            sidecar.process.pause()
+        for _ in range(30):
+            self.assertEqual([], self.operator.asked([ONE])["validators"])
+            clock.sleep(12)
+        self.assertFalse(self.relayer.healthy())
+        self.assertRegex(self.relayer.status()["problems"][0], r"has waited \d minutes .* node 3, 4")
+        for sidecar in self.sidecars[2:]:
+            sidecar.process.resume()
+        self.assert_registered([ONE])
+        self.assertTrue(self.relayer.healthy())
+
     def test_an_unrelated_deposit(self):
         self.assert_registered([ONE])
         self.world.add_unrelated_deposit()

@@ -31,10 +31,11 @@ class _Handler(Handler):
 
     def do_POST(self) -> None:
         body = json.loads(self.read_body())
-        name = next(self.server.faults, "")
+        applies = not self.server.types or body["type"] in self.server.types
+        name = next(self.server.faults, "") if applies else ""
         self.server.seen[name] += 1
         if name:
-            FAULTS[name](self)
+            (FAULTS | OUTAGES)[name](self)
         else:
             self.ask("POST", body)
 
@@ -66,6 +67,11 @@ def _drop(handler: _Handler) -> None:
     handler.close_connection = True
 
 
+def _hang(handler: _Handler) -> None:
+    clock.sleep(30)
+    handler.close_connection = True
+
+
 FAULTS: dict[str, Callable[[_Handler], None]] = {
     "a page": lambda handler: handler.say(200, "<html><body>It works!</body></html>", "text/html"),
     "200 with an error": lambda handler: handler.say(200, '{"error": "the vault is sealed"}'),
@@ -76,11 +82,17 @@ FAULTS: dict[str, Callable[[_Handler], None]] = {
     "too slow": lambda handler: handler.go_on(b" ", _PAUSE, 200),
     "an old signature": lambda handler: handler.say(200, handler.server.last_signature),
 }
+# Of a signer whose database is locked, or whose slashing protection has a watermark in the future.
+OUTAGES: dict[str, Callable[[_Handler], None]] = {
+    "hang": _hang,
+    "refuse": lambda handler: handler.say(412, "Signing operation failed due to slashing protection rules", "text/plain"),
+}
 
 
 class _Server(Server):
     last_signature = ""
     longest = 0
+    types: tuple[str, ...] = ()
 
     def __init__(self, signer: str) -> None:
         super().__init__(_Handler)
@@ -96,9 +108,10 @@ class FaultySigner:
         self._server = _Server(signer)
         self.url = self._server.url
 
-    def behave(self, *faults: str) -> None:
-        """Cycles through these faults (names in FAULTS), one per signing request. Without faults, requests are forwarded
-        again."""
+    def behave(self, *faults: str, types: tuple[str, ...] = ()) -> None:
+        """Cycles through these faults (names in FAULTS or OUTAGES), one per signing request of these types, or of any type.
+        Without faults, requests are forwarded again."""
+        self._server.types = types
         self._server.faults = itertools.cycle(faults or ("",))
 
     def seen(self, fault: str) -> int:
