@@ -40,6 +40,7 @@ void ProblemTimer::Fault::extend(const Problem& current, Duration step, SteadyTi
     unchanged = continues ? unchanged + step : Duration{};
     const Duration delay = row_of(problem.code).delay;
     episode.length += step;
+    episode.has_settled = episode.has_settled || unchanged >= kSeveritySettles;
     if (!problem.expected && delay > Duration{}) episode.unexcused += to_ms(step) / to_ms(delay);
     // Its code may change to one with a longer delay.
     episode.lasted = episode.lasted || problem.lasted || episode.length >= delay;
@@ -53,10 +54,12 @@ void ProblemTimer::Fault::judge() {
         if (!episode.lasted && !episode.is_reboot) sum += episode.unexcused;
     }
     const bool adds_up = sum >= 1;
-    // Episodes can all be too short for their severity to settle.
+    // A fault may never stay long enough for its severity to settle.
+    const Episode& latest = episodes.back();
+    const bool flickers = sum >= 2 || (!latest.has_settled && latest.unexcused >= 2);
     const bool is_settled =
-        problem.lasted || sum >= 2 || unchanged >= std::min<Duration>(row_of(problem.code).delay, kSeveritySettles);
-    due = (episodes.back().lasted || adds_up) && is_settled;
+        problem.lasted || flickers || unchanged >= std::min<Duration>(row_of(problem.code).delay, kSeveritySettles);
+    due = (latest.lasted || adds_up) && is_settled;
     const auto is_lasting = [](const Episode& episode) { return episode.lasted && !episode.is_reboot; };
     recurring = (adds_up && episodes.size() > 1) || std::ranges::count_if(episodes, is_lasting) >= kLastingEpisodesRecur;
 }

@@ -26,8 +26,9 @@ private:
     struct Episode {
         SteadyTime last_seen{};
         Duration length{};
-        double unexcused{0};  // in units of the problem's delay
-        bool lasted{false};   // it reached that delay by itself
+        double unexcused{0};      // in units of the problem's delay
+        bool lasted{false};       // it reached that delay by itself
+        bool has_settled{false};  // it has kept one severity for a few seconds
         bool is_reboot{false};
     };
     struct Fault {

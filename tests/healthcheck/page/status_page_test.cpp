@@ -56,7 +56,7 @@ TEST(StatusPage, HealthyPair) {
 TEST(StatusPage, AdviceAboutTheSetupHasNoConsequences) {
     StatusDocument status = some_status();
     status.facts.lacks_notifications = status.facts.lacks_ping = true;
-    EXPECT_THAT(text_of(status), testing::AllOf(HasSubstr("No notification target"), Not(HasSubstr("Consequences"))));
+    EXPECT_THAT(text_of(status), testing::AllOf(HasSubstr("no notification target"), Not(HasSubstr("Consequences"))));
 }
 
 TEST(StatusPage, ReasonsAreFormattedForDisplay) {
