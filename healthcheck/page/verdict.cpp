@@ -81,6 +81,8 @@ SigningLine apply_problems(SigningLine line, std::span<const Problem> problems, 
     if (reports_fault(line.state) && (!stops_everything(*worst) || std::ranges::any_of(problems, is_hold))) return line;
     const std::string why = within_sentence(sentence_of(*worst));
     const bool has_duties = line.state != kInactive && line.state != kExited && line.state != kFinished;
+    // The wait explains the missed duties, but it is no longer a planned one.
+    if (line.state == kWaiting && worst->effect == Effect::kSomeLost && !stops_keys(*worst)) return {kStopped, line.text};
     if (stops_everything(*worst) || line.state == kWaiting || (stops_keys(*worst) && !has_duties))
         return {kStopped, "NO: " + why};
     if (!has_duties) return line;
