@@ -180,4 +180,37 @@ bool Campaign::find_mutations(Rules rules) const {
     return rules.empty();
 }
 
+bool Campaign::run_places(std::span<const SingleFault> scenarios,
+                          const std::function<Judgement(const Scenario&)>& run_one) const {
+    std::set<std::string> held;
+    std::ifstream earlier{progress_file};
+    for (std::string line; std::getline(earlier, line);) held.insert(line);
+    std::ofstream progress{progress_file, std::ios::app};
+    std::map<std::string, std::uint64_t> counts;
+    std::uint64_t runs = 0;
+    std::uint64_t failed = 0;
+    for (std::uint64_t place = first; place - first < count; ++place) {
+        const auto& [name, scenario] = scenarios[place - 1];
+        const std::string text = to_text(scenario);
+        if (held.contains(text)) {
+            ++counts["scenarios held in an earlier run"];
+            continue;
+        }
+        const Judgement judgement = run_one(scenario);
+        ++runs;
+        for (const auto& [what, number] : judgement.counts) counts[what] += number;
+        if (judgement.violation.empty()) {
+            progress << text << std::endl;
+            continue;
+        }
+        std::cout << "FAILED " << place << " (" << name << ") " << text << "\n    " << judgement.violation << std::endl;
+        ++counts["x " + kind_of(judgement.violation)];
+        ++failed;
+        if (!keep_going) break;
+    }
+    print_counts(counts);
+    std::cout << R"({"first_seed": )" << first << R"(, "scenarios": )" << runs << R"(, "failed": )" << failed << "}\n";
+    return failed == 0;
+}
+
 }  // namespace holdfast::world

@@ -4,8 +4,10 @@
 #include <cstdint>
 #include <functional>
 #include <istream>
+#include <span>
 #include <string>
 
+#include "tests/world/enumeration.hpp"
 #include "tests/world/judge/judge.hpp"
 #include "tests/world/mutations.hpp"
 
@@ -40,6 +42,9 @@ struct Campaign {
 
     // Returns whether all properties hold.
     [[nodiscard]] bool run(const Rules& without) const;
+    // The seeds are places in `scenarios`. Prints each violation as it is, and returns whether there was none.
+    [[nodiscard]] bool run_places(std::span<const SingleFault> scenarios,
+                                  const std::function<Judgement(const Scenario&)>& run_one) const;
     // For each rule, prints a scenario that holds with it and fails without it. Returns whether there is one for every rule.
     [[nodiscard]] bool find_mutations(Rules rules) const;
 };

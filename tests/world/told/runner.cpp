@@ -1,6 +1,5 @@
 #include "tests/world/told/runner.hpp"
 
-#include <fstream>
 #include <iostream>
 
 #include "tests/world/judge/messages.hpp"
@@ -86,35 +85,7 @@ bool replay_told(const Scenario& scenario) {
 }
 
 bool run_told_campaign(std::span<const SingleFault> scenarios, const Campaign& campaign) {
-    std::set<std::string> held;
-    std::ifstream earlier{campaign.progress_file};
-    for (std::string line; std::getline(earlier, line);) held.insert(line);
-    std::ofstream progress{campaign.progress_file, std::ios::app};
-    std::map<std::string, std::uint64_t> counts;
-    std::uint64_t runs = 0;
-    std::uint64_t failed = 0;
-    for (std::uint64_t place = campaign.first; place - campaign.first < campaign.count; ++place) {
-        const auto& [name, scenario] = scenarios[place - 1];
-        const std::string text = to_text(scenario);
-        if (held.contains(text)) {
-            ++counts["scenarios held in an earlier run"];
-            continue;
-        }
-        const Judgement judgement = run_told(scenario, false);
-        ++runs;
-        for (const auto& [what, number] : judgement.counts) counts[what] += number;
-        if (judgement.violation.empty()) {
-            progress << text << std::endl;
-            continue;
-        }
-        std::cout << "FAILED " << place << " (" << name << ") " << text << "\n    " << judgement.violation << std::endl;
-        ++counts["x " + kind_of(judgement.violation)];
-        ++failed;
-        if (!campaign.keep_going) break;
-    }
-    print_counts(counts);
-    std::cout << R"({"first_seed": )" << campaign.first << R"(, "scenarios": )" << runs << R"(, "failed": )" << failed << "}\n";
-    return failed == 0;
+    return campaign.run_places(scenarios, [](const Scenario& scenario) { return run_told(scenario, false); });
 }
 
 }  // namespace holdfast::world
