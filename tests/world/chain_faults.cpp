@@ -21,6 +21,7 @@ constexpr std::uint64_t kForeignLagMs = 3400;
 // Too little to justify a checkpoint, even with all of our keys.
 constexpr std::uint64_t kLowParticipation = 45;
 constexpr std::uint64_t kFirstEpochWithoutFinality = 3;
+constexpr const char* kPayloadsPath = "/eth/v1/beacon/execution_payload_envelopes";
 
 // One in 18 delays below this makes a usual block arrive after the attestation deadline.
 std::uint64_t jitter_ms(const Scenario& scenario) {
@@ -79,6 +80,8 @@ sim::ChainConfig chain_config(const Scenario& scenario) {
     return config;
 }
 
+Task<net::Reply> refuse_payload() { co_return net::make_error(413, "Request Entity Too Large"); }
+
 }  // namespace
 
 sim::SimulationOptions simulation_options(const Scenario& scenario, const std::string& address) {
@@ -98,6 +101,21 @@ sim::SimulationOptions simulation_options(const Scenario& scenario, const std::s
 ChainFaults::ChainFaults(World& world, sim::Simulation& simulation, TaskGroup& tasks)
     : world_{world}, simulation_{simulation}, tasks_{tasks}, applied_(simulation.size()) {
     record_false_reports();
+    if (world.scenario.find(kRefusesPayloads, Time{}, Time::max()) == nullptr) return;
+    world.network().tap_servers([this](Process& /*server*/, net::HttpHandler handler) -> net::HttpHandler {
+        return [this, handler = std::move(handler)](net::ServerRequest request) {
+            return is_refused_payload(request) ? refuse_payload() : handler(std::move(request));
+        };
+    });
+}
+
+bool ChainFaults::is_refused_payload(const net::ServerRequest& request) const {
+    if (request.path != kPayloadsPath) return false;
+    const std::string url = "http://" + std::string{net::find_header(request.message.headers, "host").value_or("")};
+    for (std::size_t node = 0; node < world_.scenario.node_count(); ++node) {
+        if (simulation_.node(node).url() == url) return world_.active(kRefusesPayloads, node) != nullptr;
+    }
+    return false;
 }
 
 sim::Faults ChainFaults::faults_of(std::size_t node) const {
@@ -125,6 +143,7 @@ sim::Faults ChainFaults::faults_of(std::size_t node) const {
                 break;
             case kElSyncing: faults.el_syncing = true; break;
             case kRefusesBlocks: faults.refuses_blocks = true; break;
+            case kSlowPayloads: faults.path_latency_ms[kPayloadsPath] = fault.amount; break;
             case kSlow: faults.latency_ms = std::max(faults.latency_ms, fault.amount); break;
             case kSlowData: faults.path_latency_ms["/attestation_data"] = fault.amount; break;
             case kSlowHeaders: faults.path_latency_ms["/beacon/headers"] = fault.amount; break;

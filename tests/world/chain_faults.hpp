@@ -35,6 +35,7 @@ private:
     std::set<const Fault*> reorgs_done_;
 
     [[nodiscard]] sim::Faults faults_of(std::size_t node) const;
+    [[nodiscard]] bool is_refused_payload(const net::ServerRequest& request) const;
     void apply_to_node(std::size_t node);
     [[nodiscard]] bool is_with_targets(std::size_t node) const;
     [[nodiscard]] std::uint64_t share_of_targets() const;

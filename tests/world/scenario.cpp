@@ -61,6 +61,8 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames{"kill",
                                                                 "el-offline",
                                                                 "el-syncing",
                                                                 "refuses-blocks",
+                                                                "slow-payloads",
+                                                                "refuses-payloads",
                                                                 "split",
                                                                 "protector-down",
                                                                 "disk-hang",
@@ -386,10 +388,10 @@ std::optional<Scenario> parse_scenario(const std::string& text) {
 std::string why_invalid(const Scenario& scenario) {
     using enum FaultKind;
     constexpr std::array kNotInClusters{
-        kCutPair,        kSignerDown, kSignerUnhealthy, kHalt,         kSecondSigner,   kSecondInstallation, kClone,
-        kConflicts,      kLoseData,   kRestoreData,     kEmptyFile,    kMissingFile,    kLoseDisk,           kRestoreDisk,
-        kLostSync,       kOrphan,     kDisconnected,    kRejectsValid, kAcceptsInvalid, kOtherBranch,        kBranchStake,
-        kCheckpointSync, kElOffline,  kElSyncing,       kRefusesBlocks};
+        kCutPair,        kSignerDown, kSignerUnhealthy, kHalt,          kSecondSigner,   kSecondInstallation, kClone,
+        kConflicts,      kLoseData,   kRestoreData,     kEmptyFile,     kMissingFile,    kLoseDisk,           kRestoreDisk,
+        kLostSync,       kOrphan,     kDisconnected,    kRejectsValid,  kAcceptsInvalid, kOtherBranch,        kBranchStake,
+        kCheckpointSync, kElOffline,  kElSyncing,       kRefusesBlocks, kSlowPayloads,   kRefusesPayloads};
     if (std::string problem = why_invalid_chain(scenario); !problem.empty()) return problem;
     for (const Fault& fault : scenario.faults) {
         const std::string name{name_of(fault.kind)};

@@ -73,7 +73,7 @@ enum class FaultKind : std::uint8_t {
     kEmptyFile,      // `amount`: a DamagedFile
     kMissingFile,    // `amount`: a DamagedFile
     kClone,          // a copy of the machine runs; `amount` 1: with copies of the protectors
-    kSignerDown,
+    kSignerDown,     // `amount` 1: it hangs on requests to sign, and responds to all others
     kSignerUnhealthy,
     // `targets` are beacon nodes.
     kNodeDown,
@@ -92,20 +92,22 @@ enum class FaultKind : std::uint8_t {
     kFalseSlashing,      // `amount`: number of keys
     kFalseAttestations,  // its blocks contain attestations that our keys never signed
     kWrongCheckpoints,
-    kLostSync,        // it accepts sync committee messages, and gossips none
-    kOrphan,          // it imports the next block, which the network then reorgs, and none after it
-    kDisconnected,    // `amount`: percent of the other stake that is cut off with the targets
-    kRejectsValid,    // the targets and `amount` percent of the other stake reject the next block
-    kAcceptsInvalid,  // the next block is invalid, and only the targets and `amount` percent of the other stake accept it
-    kOtherBranch,     // the targets are on the other side of a split that divides the stake
-    kBranchStake,     // no targets; `amount` replaces that of such a split
-    kCheckpointSync,  // the targets are down, and return with only the blocks of the last `amount` slots
-    kSlowHeaders,     // `amount`: milliseconds for block headers
-    kSlowBlocks,      // `amount`: milliseconds for blocks and their roots
-    kElOffline,       // stuck, and it says why; `amount`: milliseconds until it refuses a block
-    kElSyncing,       // optimistic for a part of each slot, and it refuses blocks
-    kRefusesBlocks,   // without reporting a fault
-    kSplit,           // the targets follow an invalid branch; `amount`: percent of slots with a block on the valid one
+    kLostSync,         // it accepts sync committee messages, and gossips none
+    kOrphan,           // it imports the next block, which the network then reorgs, and none after it
+    kDisconnected,     // `amount`: percent of the other stake that is cut off with the targets
+    kRejectsValid,     // the targets and `amount` percent of the other stake reject the next block
+    kAcceptsInvalid,   // the next block is invalid, and only the targets and `amount` percent of the other stake accept it
+    kOtherBranch,      // the targets are on the other side of a split that divides the stake
+    kBranchStake,      // no targets; `amount` replaces that of such a split
+    kCheckpointSync,   // the targets are down, and return with only the blocks of the last `amount` slots
+    kSlowHeaders,      // `amount`: milliseconds for block headers
+    kSlowBlocks,       // `amount`: milliseconds for blocks and their roots
+    kElOffline,        // stuck, and it says why; `amount`: milliseconds until it refuses a block
+    kElSyncing,        // optimistic for a part of each slot, and it refuses blocks
+    kRefusesBlocks,    // without reporting a fault
+    kSlowPayloads,     // `amount`: milliseconds to publish a payload
+    kRefusesPayloads,  // with status 413, as a proxy does
+    kSplit,            // the targets follow an invalid branch; `amount`: percent of slots with a block on the valid one
     // `targets` are protectors.
     kProtectorDown,
     kDiskHang,

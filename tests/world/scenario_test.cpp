@@ -31,8 +31,8 @@ TEST(Generator, DrawsEveryFaultAndAction_InValidScenarios) {
             for (const Action& action : run.scenario.actions) actions.insert(action.kind);
         }
     }
-    // Only listed scenarios have it.
-    faults.insert(FaultKind::kInternetOutage);
+    // Only listed scenarios have these.
+    faults.insert({FaultKind::kInternetOutage, FaultKind::kSlowPayloads, FaultKind::kRefusesPayloads});
     EXPECT_EQ(faults.size(), kFaultKinds);
     EXPECT_EQ(actions.size(), kActionKinds);
 }

@@ -23,7 +23,8 @@ private:
     std::deque<net::HttpServer> servers_;
 
     void apply_faults() {
-        const bool down = world_.active(FaultKind::kSignerDown, instance_) != nullptr;
+        const Fault* fault = world_.active(FaultKind::kSignerDown, instance_);
+        const bool down = fault != nullptr && fault->amount == 0;
         if (down && process_ != nullptr) std::exchange(process_, nullptr)->kill();
         if (down || process_ != nullptr) return;
         process_ = &world_.system.start_loop(signer_machine(world_, instance_), {"signer"});
@@ -49,7 +50,11 @@ private:
 
     Task<net::Reply> respond(net::ServerRequest request) {
         constexpr std::string_view kSignPath = "/api/v1/eth2/sign/";
-        if (request.path.starts_with(kSignPath)) co_return sign(request.path.substr(kSignPath.size()), request.message.body);
+        if (request.path.starts_with(kSignPath)) {
+            const Fault* hang = world_.active(FaultKind::kSignerDown, instance_);
+            if (hang != nullptr) co_await sleep_for(process_->clock(), hang->end() - world_.now());
+            co_return sign(request.path.substr(kSignPath.size()), request.message.body);
+        }
         if (request.path == "/api/v1/eth2/publicKeys") {
             JsonWriter json;
             json.list(keys_in(installation_.plan.folder),
