@@ -24,7 +24,8 @@ holdfast_module(world_run SOURCES campaign.cpp child_process.cpp endurance.cpp f
 holdfast_rule_switches(holdfast_world_run)
 add_subdirectory(claims)
 add_subdirectory(told)
-holdfast_program(holdfast-scenarios SOURCES main.cpp LINKS world_claims world_told insecure_blst insecure_ecdsa)
+add_subdirectory(counts)
+holdfast_program(holdfast-scenarios SOURCES main.cpp LINKS world_claims world_counts world_told insecure_blst insecure_ecdsa)
 if(NOT HOLDFAST_SANITIZE)
     add_library(world_heap OBJECT heap.cpp)
     holdfast_setup(world_heap)
@@ -37,8 +38,8 @@ endif()
 
 holdfast_test(scenario_judge_test
     SOURCES scenario_test.cpp judge/judge_test.cpp cluster/cluster_judge_test.cpp claims/claim_judge_test.cpp
-            told/told_judge_test.cpp
-    LINKS world_claim_judge world_cluster_judge world_told_judge
+            told/told_judge_test.cpp counts/counts_judge_test.cpp counts/markup_test.cpp
+    LINKS world_claim_judge world_cluster_judge world_counts_judge world_told_judge
     LABELS unit simulation)
 holdfast_python_test(world_coverage MODULE coverage_test LABELS tidy)
 holdfast_label_needs("unit;simulation" holdfast-scenarios)
@@ -66,6 +67,8 @@ scenario_test(told_scenarios --told --count 8 --keep-going)
 scenario_test(told_nearly_empty_branch --told --first 53 --count 1)
 scenario_test(told_hold_without_loss --told --first 172 --count 1)
 scenario_test(told_corrected_clock --told --first 203 --count 1)
+# An outage, lost payloads, a faulty DV peer, and signers that hang.
+scenario_test(counts_scenarios --counts --count 5 --keep-going)
 scenario_test(takeover_times --takeovers 2)
 foreach(list pairs branches clusters)
     scenario_test(scripted_${list} --list ${CMAKE_CURRENT_SOURCE_DIR}/scripted/${list}.txt)

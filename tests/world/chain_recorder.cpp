@@ -257,6 +257,31 @@ void ChainRecorder::complete() {
         add_attestation_duties(slot);
         add_sync_duties(slot);
     }
+    for (std::uint64_t slot = world_.scenario.install_slot() + 1; slot < final_.size(); ++slot)
+        recording.slots[slot] = duties_of(slot);
+}
+
+Recording::SlotDuties ChainRecorder::duties_of(std::uint64_t slot) const {
+    const Scenario& scenario = world_.scenario;
+    const sim::Block& head = *final_[slot];
+    const Epoch epoch{scenario.epoch_of(slot)};
+    Recording::SlotDuties duties;
+    duties.has_block = head.slot.value == slot;
+    duties.lacks_payload = duties.has_block && scenario.is_gloas(slot) && !head.payload;
+    if (const std::uint64_t key = simulation_.desk().proposer(head, Slot{slot}).value; key < scenario.keys)
+        duties.proposer = key;
+    for (const std::uint64_t key : chain_.committees(head, epoch).attesters(Slot{slot})) duties.attesters.push_back({key});
+    const std::uint64_t end = std::min<std::uint64_t>(final_.size(), (epoch.value + 2) * scenario.epoch_slots());
+    for (std::uint64_t later = slot + 1; later < end; ++later) {
+        if (final_[later]->slot.value != later) continue;
+        for (const sim::Included& group : blocks_.at(id_of(final_[later]->root)).inclusion) {
+            for (Recording::SlotDuties::Attester& attester : duties.attesters) {
+                if (attester.included_slot == 0 && group.data.slot.value == slot && has_validator(group, attester.key))
+                    attester = {attester.key, later, group.data.target == chain_.target(head, epoch)};
+            }
+        }
+    }
+    return duties;
 }
 
 bool ChainRecorder::has_late_block(std::uint64_t slot) const {

@@ -78,6 +78,7 @@ private:
     [[nodiscard]] std::vector<std::uint64_t> foreign_keys(const sim::Inclusion& inclusion);
     [[nodiscard]] bool has_late_block(std::uint64_t slot) const;
     [[nodiscard]] bool has_clear_head(std::uint64_t slot) const;
+    [[nodiscard]] Recording::SlotDuties duties_of(std::uint64_t slot) const;
     void add_sync_duties(std::uint64_t slot);
     void add_proposal_duty(std::uint64_t slot);
     void add_attestation_duties(std::uint64_t slot);

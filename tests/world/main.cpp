@@ -9,6 +9,8 @@
 #include "tests/world/campaign.hpp"
 #include "tests/world/claims/runner.hpp"
 #include "tests/world/claims/shapes.hpp"
+#include "tests/world/counts/counts_scenarios.hpp"
+#include "tests/world/counts/runner.hpp"
 #include "tests/world/endurance.hpp"
 #include "tests/world/enumeration.hpp"
 #include "tests/world/fault_costs.hpp"
@@ -33,13 +35,14 @@ Usage: holdfast-scenarios [OPTIONS]
   --single           with --enumerate: only the scenarios with one fault
   --claims           test what the operator is told by acting on it, instead of judging the properties; not with --shrink
   --told             judge the notifications, status and metrics of each single fault; a seed is a place in that list
+  --counts           compare every figure of every surface with the chain, in each single fault; seeds as with --told
   --costs            count what each single fault costs that pair in both roles, and a plain client
   --study NAME       count lockouts, losses and moves on the mainnet preset: splits, split-limits, orphans,
                      ordinary-faults, late-node, day or jitter; or conflicts with a client that ran during an outage:
                      spare-client; a later --replay, --shrink or --mutations takes its seeds from this study
   --progress FILE    record the scenarios that hold, or a study's results, and skip those that FILE already lists
   --first SEED       the first seed (default 1)
-  --count N          how many scenarios to run (default 100; all with --told)
+  --count N          how many scenarios to run (default 100; all with --told or --counts)
   --keep-going       list every failure, unshrunk, instead of stopping at the first
   --faults FAULTS    keep each seed's topology, but use these faults, shifted by up to an epoch
   --replay SCENARIO  run one scenario with a trace; SCENARIO is a seed or the text that a failure prints
@@ -71,8 +74,10 @@ struct Options {
     bool clusters{false};
     bool costs{false};
     bool claims{false};
+    bool told{false};
+    bool counts{false};
     std::vector<Scenario> enumerated;
-    std::vector<SingleFault> told;  // their scenarios are in `enumerated` too
+    std::vector<SingleFault> named;  // of `told` or `counts`; their scenarios are in `enumerated` too
 
     [[nodiscard]] Scenario draw(std::uint64_t seed) const {
         if (study) return study->runs[(seed - 1) % study->runs.size()].scenario;
@@ -106,7 +111,7 @@ bool parse_option(std::string_view name, const std::string& value, Options& opti
     if (name == "--progress") return std::ofstream{options.campaign.progress_file = value, std::ios::app}.is_open();
     if (name == "--without") return parse_rules(value, options.without);
     if (name == "--mutations") return parse_rules(value, options.mutations);
-    if (name != "--replay" && (name != "--shrink" || options.claims || !options.told.empty())) return false;
+    if (name != "--replay" && (name != "--shrink" || options.claims || !options.named.empty())) return false;
     std::optional<Scenario>& scenario = name == "--replay" ? options.replay : options.shrink;
     std::uint64_t seed = 0;
     scenario = parse_number(value, seed) ? options.draw(seed) : parse_scenario(value);
@@ -133,7 +138,8 @@ int run_one(const Scenario& scenario, const Options& options) {
         std::cerr << "holdfast-scenarios: " << to_text(scenario) << ": " << problem << '\n';
         return kUsageError;
     }
-    if (!options.told.empty()) {
+    if (options.counts) return replay_counts(scenario) ? 0 : 1;
+    if (options.told) {
         if (scenario.installed != 0 && !scenario.faults.empty()) return replay_told(scenario) ? 0 : 1;
         std::cerr << "holdfast-scenarios: --told needs a scenario with installed=1 and a fault\n";
         return kUsageError;
@@ -162,7 +168,8 @@ int run(Options& options) {
         options.campaign.judges_every_recovery = true;
         options.campaign.count = std::min(options.campaign.count, size + 1 - options.campaign.first);
     }
-    if (!options.told.empty()) return run_told_campaign(options.told, options.campaign) ? 0 : 1;
+    if (!options.named.empty())
+        return (options.counts ? run_counts_campaign : run_told_campaign)(options.named, options.campaign) ? 0 : 1;
     if (options.study && options.mutations.empty()) return run_study(*options.study, options.campaign, std::cout) ? 0 : 1;
     options.campaign.draw = [&options](std::uint64_t seed) {
         return options.faults ? with_faults(options.draw(seed), options.faults->faults) : options.draw(seed);
@@ -183,11 +190,13 @@ int run(std::span<char*> arguments) {
     if (given("--enumerate")) options.enumerated = enumerate_scenarios();
     if (given("--single"))
         std::erase_if(options.enumerated, [](const Scenario& one) { return one.faults.size() + one.actions.size() != 1; });
-    if (given("--told")) {
-        options.told = told_scenarios();
+    options.told = given("--told");
+    options.counts = given("--counts");
+    if (options.told || options.counts) {
+        options.named = options.counts ? counts_scenarios() : told_scenarios();
         options.enumerated.clear();
-        for (const SingleFault& one : options.told) options.enumerated.push_back(one.scenario);
-        options.campaign.count = options.told.size();
+        for (const SingleFault& one : options.named) options.enumerated.push_back(one.scenario);
+        options.campaign.count = options.named.size();
     }
     options.costs = given("--costs");
     options.claims = given("--claims");
@@ -198,7 +207,7 @@ int run(std::span<char*> arguments) {
             return 0;
         }
         if (name == "--clusters" || name == "--enumerate" || name == "--costs" || name == "--claims" || name == "--told" ||
-            name == "--single")
+            name == "--counts" || name == "--single")
             continue;
         if (name == "--keep-going") {
             options.campaign.keep_going = true;

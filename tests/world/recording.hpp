@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -55,6 +56,18 @@ struct Recording : Observations {
         bool sync_committee{false};  // otherwise part of an attestation in `duties`
         bool done{false};            // an attestation in a block; a sync committee message gossiped within its slot
     };
+    // All that was due for our keys in a slot, whoever could have done it, and what the final chain has of it.
+    struct SlotDuties {
+        struct Attester {
+            std::uint64_t key{0};
+            std::uint64_t included_slot{0};  // 0: in no block
+            bool right_target{false};
+        };
+        std::vector<Attester> attesters{};
+        std::optional<std::uint64_t> proposer{};  // if it is one of our keys
+        bool has_block{false};                    // of any proposer
+        bool lacks_payload{false};                // of that block, from Gloas on
+    };
     struct DutyChange {
         Time time{};
         std::size_t instance{0};
@@ -75,7 +88,7 @@ struct Recording : Observations {
         std::string text;      // "SEVERITY EVENT from INSTANCE: BODY"
         bool critical{false};
         // The fields of the webhook.
-        std::size_t sender{0};  // of a pair
+        std::size_t sender{0};  // an instance or a peer
         std::string event{};
         std::string state{};
         std::string code{};
@@ -109,7 +122,8 @@ struct Recording : Observations {
     std::array<std::vector<Time>, kPeersMax>
         publications;  // by instance: when an attestation reached a node, also a repeated one
     std::vector<Block> blocks;
-    std::vector<Duty> duties;  // by slot
+    std::vector<Duty> duties;                   // by slot
+    std::map<std::uint64_t, SlotDuties> slots;  // every slot after that of the installation
     std::vector<HeadVote> head_votes;
     std::vector<Duty> orphaned_proposals;  // the block, or the head that it would have extended, is not on the final chain
     std::vector<DutyChange> duty_changes;

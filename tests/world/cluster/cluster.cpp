@@ -69,6 +69,7 @@ private:
         set("--listen", machine.address + ":" + std::to_string(kListenPort));
         set("--control-socket", directory / "control.sock");
         set("--notify", "json " + notification_url(world_));
+        if (world_.scenario.earnings != 0) set("--earnings-days", "1");
         if (world_.scenario.builder != 0) command.insert(command.end(), {"--builder", "--builder-urls", "none"});
         hosts_.add_instance([command] { return command; });
     }

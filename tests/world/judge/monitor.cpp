@@ -164,10 +164,12 @@ private:
         const std::string& severity = fields["severity"];
         const std::string text = severity + " " + fields["event"] + " from " + fields["instance"] + ": " + fields["text"];
         world_.trace("monitor", "notification: " + text);
-        world_.recording.notifications.push_back({world_.now(), severity != "info", text, severity == "critical",
-                                                  fields["instance"] == instance_name(1) ? 1U : 0U, fields["event"],
-                                                  fields["state"], fields["code"], fields["machine"], fields["subject"],
-                                                  fields["text"], fields["faults"]});
+        std::size_t sender = fields["instance"] == instance_name(1) ? 1U : 0U;
+        // All peers have the same name.
+        if (world_.scenario.is_cluster()) sender = world_.instance_on(*world_.network().machine_of_peer(request.peer));
+        world_.recording.notifications.push_back({world_.now(), severity != "info", text, severity == "critical", sender,
+                                                  fields["event"], fields["state"], fields["code"], fields["machine"],
+                                                  fields["subject"], fields["text"], fields["faults"]});
         co_return net::make_response(200, "text/plain", "");
     }
 

@@ -1,0 +1,108 @@
+// A validator's page and JSON, and the earnings report.
+#include <cmath>
+#include <map>
+
+#include "shared/base/json_tree.hpp"
+#include "tests/world/counts/markup.hpp"
+#include "tests/world/counts/readers.hpp"
+
+namespace holdfast::world {
+
+namespace {
+
+// One duty of one validator, which was due in one of these slots.
+Figure single_duty(Surface surface, Counted duty, std::uint64_t first_slot, std::uint64_t slots, std::uint64_t key, bool done) {
+    return {.surface = surface,
+            .duty = duty,
+            .first_slot = first_slot,
+            .last_slot = first_slot + slots - 1,
+            .due = 1,
+            .done = done ? 1 : 0,
+            .key = key,
+            .text = done ? "done" : "missed"};
+}
+
+// The result in each row of a table of the history, by epoch or slot.
+std::map<std::uint64_t, std::string> history_rows(std::string_view html, std::string_view title) {
+    std::map<std::uint64_t, std::string> results;
+    for (const Element& body : elements_in(content_of(html, "section", "aria-labelledby", title), "tbody")) {
+        for (const Element& row : elements_in(body.content, "tr"))
+            results[numbers_in(row.text(), "#").at(0)] = elements_in(row.content, "td").at(1).text();
+    }
+    return results;
+}
+
+void read_earnings_row(std::map<std::string_view, std::string> cells, std::string_view line, std::uint64_t epoch_slots,
+                       Reading& reading) {
+    const auto number = [&cells](std::string_view name) -> std::optional<std::uint64_t> {
+        if (cells[name].empty()) return std::nullopt;
+        return std::stoull(cells[name]);
+    };
+    const std::uint64_t epoch = number("epoch").value_or(0);
+    Figure figure{.surface = Surface::kEarnings,
+                  .duty = Counted::kAttestations,
+                  .first_slot = number("first_epoch").value_or(epoch) * epoch_slots,
+                  .last_slot = (number("last_epoch").value_or(epoch) + 1) * epoch_slots - 1,
+                  .due = number("attestations"),
+                  .done = number("attestations_included"),
+                  .key = number("validator"),
+                  .is_part = number("gap_epochs").value_or(0) > 0,
+                  .text = std::string{line}};
+    if (!cells["included"].empty()) figure.done = std::llround(std::stod(cells["included"]) * std::stod(cells["attestations"]));
+    reading.figures.push_back(figure);
+    figure.duty = Counted::kBlocks;
+    figure.due = number("proposals");
+    figure.done = number("proposed");
+    reading.figures.push_back(figure);
+}
+
+}  // namespace
+
+void read_validator_page(std::string_view html, std::uint64_t key, std::uint64_t epoch_slots, Reading& reading) {
+    constexpr Surface kPage = Surface::kValidatorPage;
+    if (mentions(html, R"(<div id="live" data-mood="good")"))
+        reading.summaries.push_back({kPage, "The validators are working"});
+    for (const auto& [epoch, result] : history_rows(html, "Attestations")) {
+        reading.figures.push_back(
+            single_duty(kPage, Counted::kAttestations, epoch * epoch_slots, epoch_slots, key, result != "missed"));
+    }
+    for (const auto& [slot, result] : history_rows(html, "Proposals")) {
+        reading.figures.push_back(single_duty(kPage, Counted::kBlocks, slot, 1, key, result != "missed"));
+        if (result == "proposed")
+            reading.figures.push_back({.surface = kPage,
+                                       .duty = Counted::kPayloads,
+                                       .first_slot = slot,
+                                       .last_slot = slot,
+                                       .missed = 0,
+                                       .key = key,
+                                       .text = result});
+    }
+}
+
+void read_validator_json(std::string_view body, std::uint64_t key, std::uint64_t epoch_slots, Reading& reading) {
+    constexpr Surface kJson = Surface::kValidatorJson;
+    const Result<Json::Value> parsed = parse_object(body);
+    if (!parsed) return;
+    const Json::Value& history = part(parsed.value(), "history");
+    for (const Json::Value& one : items(part(history, "attestations"))) {
+        reading.figures.push_back(single_duty(kJson, Counted::kAttestations, number_in(one, "epoch") * epoch_slots, epoch_slots,
+                                              key, bool_in(one, "source") || bool_in(one, "target")));
+    }
+    for (const Json::Value& one : items(part(history, "proposals")))
+        reading.figures.push_back(
+            single_duty(kJson, Counted::kBlocks, number_in(one, "slot"), 1, key, bool_in(one, "proposed")));
+}
+
+void read_earnings(std::string_view csv, std::uint64_t epoch_slots, Reading& reading) {
+    const std::vector<std::string_view> lines = pieces_of(csv, '\n');
+    const std::vector<std::string_view> columns = pieces_of(lines.front(), ',');
+    for (std::size_t row = 1; row < lines.size(); ++row) {
+        const std::vector<std::string_view> values = pieces_of(lines[row], ',');
+        if (values.size() != columns.size() || lines[row].empty()) continue;
+        std::map<std::string_view, std::string> cells;
+        for (std::size_t column = 0; column < columns.size(); ++column) cells[columns[column]] = values[column];
+        read_earnings_row(std::move(cells), lines[row], epoch_slots, reading);
+    }
+}
+
+}  // namespace holdfast::world
