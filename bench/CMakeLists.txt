@@ -5,3 +5,4 @@ holdfast_program(holdfast_ethereum_bench SOURCES ethereum_bench.cpp LINKS signin
 holdfast_program(holdfast_shares_bench SOURCES shares_bench.cpp LINKS distributed benchmark::benchmark)
 holdfast_program(holdfast_signer_bench SOURCES signer_speed.cpp LINKS ethereum base)
 holdfast_program(holdfast_net_bench SOURCES net_bench.cpp LINKS net bench)
+holdfast_program(holdfast_history_bench SOURCES history_size.cpp LINKS instance_services)

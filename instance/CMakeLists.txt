@@ -1,17 +1,19 @@
 # The folders are layers: docs/develop/architecture.md. Two modules compile faster than one for each.
 holdfast_module(instance_services
     SOURCES alarms/alarm_values.cpp alarms/fee_recipient_changes.cpp
-        earnings/attestation_income.cpp earnings/earnings.cpp earnings/earnings_database.cpp earnings/earnings_file.cpp
-        earnings/earnings_queries.cpp earnings/fetch_schedule.cpp earnings/report.cpp earnings/report_chart.cpp
-        earnings/report_figures.cpp earnings/report_page.cpp earnings/rewards_fetcher.cpp
+        earnings/attestation_income.cpp earnings/database_thread.cpp earnings/duty_miss.cpp earnings/earnings.cpp
+        earnings/earnings_database.cpp earnings/earnings_file.cpp earnings/earnings_queries.cpp earnings/fetch_schedule.cpp
+        earnings/miss_table.cpp earnings/outcome_queue.cpp earnings/report.cpp earnings/report_chart.cpp
+        earnings/report_figures.cpp earnings/report_json.cpp earnings/report_page.cpp earnings/report_query.cpp
+        earnings/rewards_fetcher.cpp
         keymanager/access.cpp keymanager/alarms_api.cpp keymanager/api.cpp keymanager/key_sync.cpp keymanager/local_api.cpp
         keymanager/manager.cpp keymanager/manager_sync.cpp keymanager/pairing.cpp keymanager/pairing_query.cpp
         keymanager/protectors.cpp keymanager/requests.cpp
         notify/dispatcher.cpp notify/events.cpp notify/message_queue.cpp notify/messages.cpp notify/milestones.cpp
         notify/notifications.cpp notify/ping.cpp notify/receiver.cpp notify/record.cpp notify/warnings.cpp
-        validators/detail_page.cpp validators/life_stage.cpp validators/list_builder.cpp validators/list_page.cpp
-        validators/queue_cache.cpp validators/remaining_duties.cpp validators/validator_json.cpp validators/validator_list.cpp
-        validators/validator_pages.cpp validators/validator_text.cpp
+        validators/detail_page.cpp validators/life_stage.cpp validators/list_builder.cpp
+        validators/list_page.cpp validators/queue_cache.cpp validators/remaining_duties.cpp validators/validator_json.cpp
+        validators/validator_list.cpp validators/validator_pages.cpp validators/validator_text.cpp
     LINKS healthcheck page validator duties protection signing beacon ethereum net storage base OpenSSL::Crypto
         PkgConfig::JSONCPP)
 

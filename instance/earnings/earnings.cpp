@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "instance/earnings/report_figures.hpp"
+#include "instance/earnings/report_query.hpp"
 #include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/notifier.hpp"
@@ -23,6 +24,13 @@ constexpr std::size_t kUnwrittenCountsMax = 16;
 constexpr int kIdleFromPercent = 70;
 constexpr std::size_t kBatch = 50'000;
 constexpr std::size_t kSmallBatch = 1000;
+constexpr Duration kLastWriteLimit = std::chrono::seconds{1};
+constexpr Duration kValidatorHistoryLimit = std::chrono::seconds{5};
+constexpr Duration kReportRenderLimit = std::chrono::seconds{110};
+// Recording must not fall behind a queue of readers.
+constexpr std::size_t kRecordingUrgency = 0;
+constexpr std::size_t kValidatorHistoryUrgency = 1;
+constexpr std::size_t kReportUrgency = 2;
 
 // These two search the list of requested validators once for every validator of the network.
 bool is_slow_with_long_lists(const beacon::NodeState& node) {
@@ -35,11 +43,6 @@ bool may_stall_on_old_states(const beacon::NodeState& node) {
     return node.version.empty() || beacon::identify_client(node.version) == beacon::ConsensusClient::kNimbus;
 }
 
-std::uint64_t epochs_in(Duration time, const ethereum::ChainSpec& spec) {
-    const Duration epoch = spec.slot_duration() * static_cast<std::int64_t>(spec.slots_per_epoch());
-    return std::max<std::uint64_t>(static_cast<std::uint64_t>(time / epoch), 1);
-}
-
 // The validators that can earn this kind of reward: a validator can sit in a sync committee after its exit.
 std::vector<ValidatorIndex> indices_for(const std::vector<TrackedValidator>& validators, RewardKind kind, Epoch epoch) {
     std::vector<ValidatorIndex> indices;
@@ -49,57 +52,31 @@ std::vector<ValidatorIndex> indices_for(const std::vector<TrackedValidator>& val
     return indices;
 }
 
-void set_times(std::optional<IncomeSummary>& summary, const EpochStart& start) {
+void set_times(std::optional<IncomeSummary>& summary, const Calendar& calendar) {
     if (!summary) return;
-    summary->from = start(summary->first);
-    summary->until = start(summary->last + 1);
+    summary->from = calendar.start_of(summary->first);
+    summary->until = calendar.start_of(summary->last + 1);
 }
 
-struct ReportQuery {
-    std::string form;
-    std::uint64_t epochs{0};
-    std::uint64_t width{0};
-    bool by_validator{false};
-};
-
-Result<ReportQuery> parse_report_query(const net::ServerRequest& request) {
-    const auto number = [&](const char* name, std::uint64_t preset, std::uint64_t min,
-                            std::uint64_t max) -> Result<std::uint64_t> {
-        const auto text = request.parameter(name);
-        if (!text) return preset;
-        const Result<std::uint64_t> value = parse_decimal(*text);
-        if (value && value.value() >= min && value.value() <= max) return value.value();
-        return failure(ErrorCode::kInvalidArgument,
-                       std::string{name} + ": expected a number from " + std::to_string(min) + " to " + std::to_string(max));
-    };
-    ReportQuery query;
-    HOLDFAST_TRY(query.epochs, number("epochs", kEpochsPerDay, 1, Earnings::kEpochsMax));
-    HOLDFAST_TRY(query.width, number("width", kChartWidth, kChartWidthMin, kChartWidthMax));
-    query.form = request.parameter("form").value_or("text");
-    if (query.form != "text" && query.form != "csv" && query.form != "svg" && query.form != "page") {
-        return failure(ErrorCode::kInvalidArgument, "form: expected text, csv, page or svg");
-    }
-    const auto by = request.parameter("by");
-    query.by_validator = by.has_value();
-    if (by && (*by != "validator" || query.form == "svg" || query.form == "page")) {
-        return failure(ErrorCode::kInvalidArgument, "by: expected validator, with form=text or form=csv");
-    }
-    return query;
+// Names the file that a browser saves, such as "earnings-by-epoch-7-9.csv".
+net::HttpResponse csv_response(const Report& report, bool by_validator) {
+    net::HttpResponse response =
+        net::make_response(200, "text/csv; charset=utf-8", by_validator ? validators_csv(report) : report_csv(report));
+    std::string name = by_validator ? "earnings-by-validator" : "earnings-by-epoch";
+    if (report.period) name += "-" + to_string(report.period->first) + "-" + to_string(report.period->last);
+    response.headers.push_back({"content-disposition", "attachment; filename=\"" + name + ".csv\""});
+    return response;
 }
 
-net::HttpResponse render_report(const EarningsFile& file, std::optional<Epoch> last, const ReportQuery& query, Report report) {
-    const bool validators = query.by_validator || query.form == "text" || query.form == "page";
-    Result<std::optional<Period>> period = file.period(last, query.epochs, validators);
-    if (!period) return net::make_error(500, period.error().message);
-    report.period = std::move(period).value();
+Result<net::HttpResponse> render_report(const EarningsFile& file, const ReportQuery& query, Report report) {
+    HOLDFAST_TRY(report.period, file.period(query.period));
     if (report.period) report.period->currency = report.currency;
     if (query.form == "svg") return net::make_response(200, "image/svg+xml", report_chart(report, query.width));
     if (query.form == "page") return page::static_page(report_page(report));
-    if (query.form == "csv") {
-        return net::make_response(200, "text/csv; charset=utf-8",
-                                  query.by_validator ? validators_csv(report) : report_csv(report));
-    }
-    return net::make_response(200, "text/plain; charset=utf-8", report_text(report, query.by_validator));
+    if (query.form == "json") return net::make_response(200, "application/json", report_json(report));
+    if (query.form == "csv") return csv_response(report, query.by_validator);
+    return net::make_response(200, "text/plain; charset=utf-8",
+                              query.period.selection ? selection_text(report) : report_text(report, query.by_validator));
 }
 
 }  // namespace
@@ -121,13 +98,10 @@ Earnings::Earnings(Dependencies deps, std::string path, Duration keep)
       slots_per_epoch_{deps_.nodes.spec().slots_per_epoch()},
       slot_duration_{deps_.nodes.spec().slot_duration()},
       slots_{deps_.nodes.spec(), deps_.nodes.genesis().time},
-      file_{std::move(path), deps_.nodes.genesis().validators_root, epochs_in(keep, deps_.nodes.spec())},
-      schedule_{slots_per_epoch_, epochs_in(keep, deps_.nodes.spec())},
-      disk_{deps_.threads} {}
-
-EpochStart Earnings::epoch_start() const {
-    return [slots = slots_, length = slots_per_epoch_](Epoch epoch) { return slots.start_of(Slot{epoch.value * length}); };
-}
+      calendar_{slots_.genesis(), slot_duration_, slots_per_epoch_},
+      file_{std::move(path), deps_.nodes.genesis().validators_root, calendar_.epochs_in(keep), calendar_},
+      schedule_{slots_per_epoch_, calendar_.epochs_in(keep)},
+      disk_{deps_.clock, deps_.threads} {}
 
 const Earnings::Observed& Earnings::observed_for(Epoch epoch) const {
     const auto found = observed_.find(epoch);
@@ -161,14 +135,13 @@ RewardsFetcher Earnings::fetcher_for(std::size_t node) {
 
 template <class Work>
 Task<Result<void>> Earnings::write(Work work) {
-    auto wrapped = [work = std::move(work)] { return std::optional<Result<void>>{work()}; };
-    const std::optional<Result<void>> written = co_await disk_.run(std::move(wrapped));
-    if (*written) {
+    const Result<void> written = co_await disk_.run(std::move(work), std::nullopt, kRecordingUrgency);
+    if (written) {
         if (no_file_.on_success()) log_info("Income is being recorded again");
-    } else if (no_file_.on_failure(written->error().message, deps_.clock.steady())) {
-        log_warn("Cannot record income: {}", written->error().message);
+    } else if (no_file_.on_failure(written.error().message, deps_.clock.steady())) {
+        log_warn("Cannot record income: {}", written.error().message);
     }
-    co_return *written;
+    co_return written;
 }
 
 // Not before an epoch transition, which keeps nodes busy, nor before a proposal of ours, unless the slot after it is ours too.
@@ -194,6 +167,26 @@ void Earnings::on_participation(const validator::EpochParticipation& participati
     }
     if (counts_.size() == kUnwrittenCountsMax) counts_.pop_front();
     counts_.push_back(record);
+}
+
+void Earnings::on_outcome(const duties::DutyOutcome& outcome) { outcomes_.add(outcome, calendar_.epoch_of(outcome.slot)); }
+
+Task<void> Earnings::store_outcomes() {
+    for (;;) {
+        co_await sleep_for(deps_.clock, slot_duration_);
+        const auto batch = std::make_shared<std::vector<duties::DutyOutcome>>(outcomes_.take());
+        if (batch->empty()) continue;
+        auto add = [file = file_, batch] { return file.add_outcomes(*batch); };
+        const Result<void> written = co_await write(std::move(add));
+        if (!written) outcomes_.put_back(std::move(*batch));
+    }
+}
+
+// Even without results, this waits for a write that is under way.
+Task<void> Earnings::stop() {
+    auto add = [file = file_, batch = outcomes_.take()] { return file.add_outcomes(batch); };
+    const Result<void> written = co_await disk_.run(std::move(add), kLastWriteLimit, kRecordingUrgency);
+    if (!written) log_info("Stopping without saving the latest history: {}", written.error().message);
 }
 
 Task<void> Earnings::run() {
@@ -242,17 +235,20 @@ Task<void> Earnings::observe(Epoch epoch) {
         if (!registered) co_return;
     }
     std::vector<TrackedValidator> validators;
+    std::vector<std::pair<PublicKey, ValidatorIndex>> new_indices;
     const validator::ValidatorSet& set = deps_.validators();
     for (const PublicKey& key : set.keys()) {
         const std::optional<beacon::Validator> on_chain = set.find(key);
         const auto since = loaded_since_.find(key);
         if (!on_chain || since == loaded_since_.end()) continue;
+        if (!std::ranges::binary_search(indexed_, on_chain->index)) new_indices.emplace_back(key, on_chain->index);
         if (const std::optional<TrackedValidator> one = track(*on_chain, since->second)) validators.push_back(*one);
     }
     std::ranges::sort(validators, {}, &TrackedValidator::index);
     std::vector<ValidatorIndex> indices = indices_for(validators, RewardKind::kBlocks, epoch);
     if (observed_.size() == kObservedEpochs) observed_.erase(observed_.begin());
     observed_[epoch].validators = std::move(validators);
+    if (!new_indices.empty()) co_await store_indices(std::move(new_indices));
 
     const std::vector<beacon::NodeState> nodes = usable_nodes(Slot{});
     if (indices.empty() || nodes.empty()) co_return;
@@ -260,6 +256,15 @@ Task<void> Earnings::observe(Epoch epoch) {
     Result<EpochDuties> duties = co_await fetcher.duties(epoch, std::move(indices));
     // Otherwise they are requested again with the epoch's rewards.
     if (duties) observed_[epoch].duties = std::move(duties).value();
+}
+
+// A report can then name a validator by its key, also after the key was removed.
+Task<void> Earnings::store_indices(std::vector<std::pair<PublicKey, ValidatorIndex>> indices) {
+    auto add = [file = file_, indices] { return file.add_indices(indices); };
+    const Result<void> written = co_await write(std::move(add));
+    if (!written) co_return;
+    for (const auto& entry : indices) indexed_.push_back(entry.second);
+    std::ranges::sort(indexed_);
 }
 
 Task<void> Earnings::write_counts() {
@@ -351,8 +356,9 @@ Task<Result<void>> Earnings::fetch_attestations(RewardsFetcher& fetcher, Epoch e
     }
     const Observed& observed = observed_for(epoch);
     const validator::AttestationCounts network = observed_.contains(epoch) ? observed.network : validator::AttestationCounts{};
-    auto add = [file = file_, epoch, validators = observed.validators, rewards = std::move(rewards), network] {
-        return file.add_attestations(epoch, attestation_income(epoch, validators, rewards, network));
+    auto add = [file = file_, epoch, validators = observed.validators, rewards = std::move(rewards), network,
+                included = outcomes_.included(epoch)] {
+        return file.add_attestations(epoch, attestation_income(epoch, validators, rewards, network), included);
     };
     co_return co_await write(std::move(add));
 }
@@ -390,43 +396,45 @@ void Earnings::log_outcome(const FetchJob& job, const Result<void>& outcome) {
 }
 
 Task<void> Earnings::update_last_day() {
-    auto read = [file = file_, last = schedule_.last_epoch(now())] {
-        const Result<std::optional<Period>> period = file.period(last, kEpochsPerDay, false);
-        return period && period.value() ? std::optional{summary_of(*period.value())} : std::nullopt;
-    };
-    last_day_ = co_await disk_.run(std::move(read));
-    set_times(last_day_, epoch_start());
+    auto read = [file = file_, last = schedule_.last_epoch(now())] { return file.period({.newest = last}); };
+    const Result<std::optional<Period>> period = co_await disk_.run(std::move(read), std::nullopt, kRecordingUrgency);
+    last_day_ = period && period.value() ? std::optional{summary_of(*period.value())} : std::nullopt;
+    set_times(last_day_, calendar_);
 }
 
 std::optional<IncomeSummary> Earnings::last_day() const { return last_day_; }
 
 Task<Result<ValidatorIncome>> Earnings::of_validator(ValidatorIndex validator) {
-    auto read = [file = file_, validator, last = schedule_.last_epoch(now())] {
-        return std::make_unique<Result<ValidatorIncome>>(file.of_validator(validator, last));
-    };
-    const std::unique_ptr<Result<ValidatorIncome>> income = co_await disk_.run(std::move(read));
-    if (*income) {
-        set_times(income->value().last_day, epoch_start());
-        set_times(income->value().all, epoch_start());
+    auto read = [file = file_, validator, last = schedule_.last_epoch(now())] { return file.of_validator(validator, last); };
+    Result<ValidatorIncome> income = co_await disk_.run(std::move(read), kValidatorHistoryLimit, kValidatorHistoryUrgency);
+    if (income) {
+        set_times(income.value().last_day, calendar_);
+        set_times(income.value().all, calendar_);
     }
-    co_return std::move(*income);
+    co_return income;
 }
 
 Task<net::HttpResponse> Earnings::answer(net::ServerRequest request) {
-    const Result<ReportQuery> query = parse_report_query(request);
+    Result<ReportQuery> query = parse_report_query(request, calendar_);
     if (!query) co_return net::make_error(400, query.error().message);
+    PeriodQuery& period = query.value().period;
+    period.newest = schedule_.last_epoch(now());
     Report report;
-    report.start = epoch_start();
+    report.calendar = calendar_;
+    report.first = period.first;
+    report.last = period.last;
     const ethereum::ChainSpec spec = deps_.nodes.spec();
     report.currency = page::Currency::of_chain(spec.values());
     for (const LogThrottle& complaint : no_rewards_) {
         if (!complaint.why().empty()) report.error = complaint.why();
     }
-    auto render = [file = file_, last = schedule_.last_epoch(now()), wanted = query.value(), report] {
-        return render_report(file, last, wanted, report);
-    };
-    // After recording, which must not fall behind a queue of reports.
-    co_return co_await disk_.run(std::move(render), WorkerPool::kUrgencies - 1);
+    auto render = [file = file_, wanted = std::move(query).value(), report] { return render_report(file, wanted, report); };
+    Result<net::HttpResponse> response = co_await disk_.run(std::move(render), kReportRenderLimit, kReportUrgency);
+    if (response) co_return std::move(response).value();
+    const ErrorCode code = response.error().code;
+    if (code == ErrorCode::kInvalidArgument) co_return net::make_error(400, response.error().message);
+    const bool busy = code == ErrorCode::kTimeout || code == ErrorCode::kUnavailable;
+    co_return net::make_error(busy ? 503 : 500, response.error().message);
 }
 
 }  // namespace holdfast::instance

@@ -1,4 +1,5 @@
-// Records the validators' income epoch by epoch (--earnings-days), and serves GET /earnings. For the I/O thread.
+// Records the validators' income epoch by epoch, and their missed duties and blocks (--earnings-days), and serves the report.
+// For the I/O thread.
 #pragma once
 
 #include <array>
@@ -12,16 +13,18 @@
 #include <set>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "instance/earnings/attestation_income.hpp"
+#include "instance/earnings/database_thread.hpp"
 #include "instance/earnings/earnings_file.hpp"
 #include "instance/earnings/fetch_schedule.hpp"
 #include "instance/earnings/income.hpp"
+#include "instance/earnings/outcome_queue.hpp"
 #include "instance/earnings/report.hpp"
 #include "instance/earnings/rewards_fetcher.hpp"
 #include "shared/base/log_throttle.hpp"
-#include "shared/base/worker_pool.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/net/http_server.hpp"
 #include "shared/validator/validator_set.hpp"
@@ -30,8 +33,6 @@ namespace holdfast::instance {
 
 class Earnings final : public IncomeSource {
 public:
-    static constexpr std::uint64_t kEpochsMax = 100'000;
-
     struct Dependencies {
         Clock& clock;
         beacon::BeaconNodes& nodes;  // connected
@@ -44,9 +45,15 @@ public:
 
     // Called when an epoch's attestations have been counted in blocks.
     void on_participation(const validator::EpochParticipation& participation);
+    // Called with each final result of the record of duties. It never waits for the disk.
+    void on_outcome(const duties::DutyOutcome& outcome);
     // Requests and stores rewards; ends by cancellation.
     Task<void> run();
-    // ?epochs=N (default 225), form=text, csv, page or svg (with width=PIXELS), and by=validator for text and csv.
+    // Stores the results of duties once a slot, however slow the requests of run() are; ends by cancellation.
+    Task<void> store_outcomes();
+    // After both have ended: stores the last results, unless the disk takes more than a second.
+    Task<void> stop();
+    // The parameters are those of parse_report_query().
     Task<net::HttpResponse> answer(net::ServerRequest request);
 
     [[nodiscard]] std::optional<IncomeSummary> last_day() const override;
@@ -66,6 +73,7 @@ private:
     std::uint64_t slots_per_epoch_;
     Duration slot_duration_;
     ethereum::SlotClock slots_;
+    Calendar calendar_;
     EarningsFile file_;
     FetchSchedule schedule_;
     std::unordered_map<PublicKey, Epoch> loaded_since_;
@@ -73,13 +81,14 @@ private:
     std::deque<EpochRecord> counts_;            // not written yet
     std::map<std::size_t, Slot> timed_out_at_;  // by node; the longest ago is tried first
     std::set<std::size_t> stalled_;             // nodes that stopped responding during a backfill
+    OutcomeQueue outcomes_;
+    std::vector<ValidatorIndex> indexed_;  // ascending: those whose index is stored with their key
     std::optional<IncomeSummary> last_day_;
     std::array<LogThrottle, 2> no_rewards_;  // by RewardKind
     LogThrottle no_file_;
-    WorkerPool disk_;
+    DatabaseThread disk_;
 
     [[nodiscard]] Slot now() const { return slots_.slot_at(deps_.clock.now()); }
-    [[nodiscard]] EpochStart epoch_start() const;
     // The epoch's own data if it was observed, else the newest.
     [[nodiscard]] const Observed& observed_for(Epoch epoch) const;
     [[nodiscard]] bool proposes_in(Slot slot) const;
@@ -91,6 +100,7 @@ private:
     Task<void> wait_for_idle_time();
     Task<void> observe(Epoch epoch);
     Task<Result<void>> register_keys(Epoch epoch);
+    Task<void> store_indices(std::vector<std::pair<PublicKey, ValidatorIndex>> indices);
     Task<void> write_counts();
     Task<void> perform(FetchJob job);
     Task<void> fetch(std::shared_ptr<Attempt> attempt);

@@ -7,7 +7,7 @@ namespace holdfast::instance {
 namespace {
 
 constexpr int kBusyMs = 2000;
-constexpr std::uint64_t kSchemaVersion = 1;
+constexpr std::uint64_t kSchemaVersion = 2;
 
 // Releases without a schema version insert into `epochs` by position, so it must not get more columns.
 constexpr const char* kVersion0 =
@@ -40,6 +40,24 @@ constexpr const char* kVersion1 =
     "PRAGMA user_version = 1;"
     "COMMIT";
 
+// `days` gives the epochs of each validator_days.day: until version 1 they counted from genesis, and now they follow UTC.
+// proposals.recorded says that `proposed` is from the record of duties. A block's value is split, because 64 bits hold only
+// 9 ETH in Wei. No large table is rewritten.
+constexpr const char* kVersion2 =
+    "BEGIN IMMEDIATE;"
+    "CREATE TABLE days (day INTEGER PRIMARY KEY, first_epoch INTEGER NOT NULL, last_epoch INTEGER NOT NULL);"
+    "INSERT INTO days SELECT epoch / 225, epoch / 225 * 225, max(epoch) FROM attestation_epochs GROUP BY epoch / 225;"
+    "ALTER TABLE loaded_keys ADD COLUMN validator INTEGER;"
+    "ALTER TABLE proposals ADD COLUMN recorded INTEGER NOT NULL DEFAULT 0;"
+    "ALTER TABLE proposals ADD COLUMN payload_missed INTEGER NOT NULL DEFAULT 0;"
+    "CREATE TABLE payments (epoch INTEGER, slot INTEGER, gwei INTEGER, wei INTEGER, payee BLOB,"
+    " PRIMARY KEY (epoch, slot)) WITHOUT ROWID;"
+    "CREATE TABLE duty_misses (epoch INTEGER NOT NULL, slot INTEGER, duty TEXT NOT NULL, reason TEXT NOT NULL,"
+    " detail TEXT NOT NULL, count INTEGER NOT NULL, validators BLOB NOT NULL);"
+    "CREATE INDEX duty_misses_by_time ON duty_misses (epoch, slot);"
+    "PRAGMA user_version = 2;"
+    "COMMIT";
+
 }  // namespace
 
 std::optional<std::int64_t> SqlRow::nullable() {
@@ -68,6 +86,9 @@ Result<EarningsDatabase> EarningsDatabase::open(const std::string& path, const R
     HOLDFAST_TRY(database.check_chain(path, chain));
     if (version == 0) {
         HOLDFAST_TRY(storage::execute(raw, kVersion1));
+    }
+    if (version <= 1) {
+        HOLDFAST_TRY(storage::execute(raw, kVersion2));
     }
     return database;
 }

@@ -1,6 +1,7 @@
 // A connection to earnings.sqlite, and its schema (docs/reference/earnings.md). For the sources of EarningsFile.
 #pragma once
 
+#include <algorithm>
 #include <concepts>
 #include <cstdint>
 #include <functional>
@@ -23,6 +24,9 @@ inline constexpr unsigned kSourceBit = 1;
 inline constexpr unsigned kTargetBit = 2;
 inline constexpr unsigned kHeadBit = 4;
 inline constexpr unsigned kHeadUnknownBit = 8;
+inline constexpr unsigned kWithoutRewardBit = 16;
+
+inline constexpr std::uint64_t kWeiInGwei = 1'000'000'000;
 
 // The value of a statement's parameter.
 class SqlInteger {
@@ -47,6 +51,15 @@ public:
     std::uint64_t count() { return static_cast<std::uint64_t>(amount()); }
     std::optional<std::int64_t> nullable();
     std::string_view blob() { return statement_.blob(column_++); }
+    // A key or an address; nothing for NULL.
+    template <class Bytes>
+    std::optional<Bytes> bytes() {
+        const std::string_view stored = blob();
+        Bytes value;
+        if (stored.size() != value.bytes.size()) return std::nullopt;
+        std::ranges::copy(stored, value.bytes.begin());
+        return value;
+    }
 
 private:
     const storage::Statement& statement_;

@@ -2,10 +2,12 @@
 #include "instance/earnings/earnings_file.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <string_view>
 
 #include "instance/earnings/earnings_database.hpp"
 #include "instance/earnings/fetch_schedule.hpp"
+#include "instance/earnings/miss_table.hpp"
 
 namespace holdfast::instance {
 
@@ -13,10 +15,92 @@ namespace {
 
 unsigned flags_of(const AttestationResult& result) {
     const unsigned head = result.head.value_or(false) ? kHeadBit : 0;
-    return (result.source ? kSourceBit : 0) | (result.target ? kTargetBit : 0) | (result.head ? head : kHeadUnknownBit);
+    return (result.source ? kSourceBit : 0) | (result.target ? kTargetBit : 0) | (result.head ? head : kHeadUnknownBit) |
+           (result.without_reward ? kWithoutRewardBit : 0);
 }
 
-Result<void> insert_validator_rows(const EarningsDatabase& database, Epoch epoch, const AttestationIncome& income) {
+// The stored day that contains `epoch`, or else the calendar's day without the epochs of stored ones.
+Result<EpochRange> find_day(const EarningsDatabase& database, const Calendar& calendar, Epoch epoch) {
+    EpochRange day = calendar.day_of(epoch);
+    std::optional<EpochRange> containing;
+    const auto take = [&](SqlRow& row) {
+        const EpochRange stored{Epoch{row.count()}, Epoch{row.count()}};
+        if (stored.last < epoch) {
+            day.first = std::max(day.first, stored.last + 1);
+        } else if (stored.first > epoch) {
+            day.last = std::min(day.last, stored.first - 1);
+        } else {
+            containing = stored;
+        }
+    };
+    HOLDFAST_TRY(database.select("SELECT first_epoch, last_epoch FROM days WHERE last_epoch >= ?1 AND first_epoch <= ?2",
+                                 {day.first.value, day.last.value}, take));
+    return containing.value_or(day);
+}
+
+// Makes the attestations and the stored misses agree.
+Result<void> apply_record(const EarningsDatabase& database, Epoch epoch, std::vector<ValidatorIndex> included,
+                          AttestationIncome& income) {
+    std::ranges::sort(included);
+    DutyMiss absent{epoch, std::nullopt, std::string{duties::to_string(duties::DutyKind::kAttestation)}};
+    DutyMiss done = absent;
+    for (auto& [validator, result] : income.validators) {
+        result.without_reward = !result.included() && std::ranges::binary_search(included, validator);
+        if (result.without_reward) ++income.totals.included;
+        (result.included() ? done : absent).validators.push_back(validator);
+    }
+    std::ranges::sort(done.validators);
+    std::ranges::sort(absent.validators);
+    HOLDFAST_TRY(remove_misses(database, done));
+    return store_miss(database, std::move(absent));
+}
+
+Result<void> store_payment(const EarningsDatabase& database, Epoch epoch, const duties::DutyOutcome& outcome) {
+    const auto& [value, payee] = outcome.payment;
+    if (!value && !payee) return success();
+    std::optional<std::int64_t> gwei;
+    std::optional<std::int64_t> wei;
+    if (value && *value / kWeiInGwei <= static_cast<beacon::Wei>(std::numeric_limits<std::int64_t>::max())) {
+        gwei = static_cast<std::int64_t>(*value / kWeiInGwei);
+        wei = static_cast<std::int64_t>(*value % kWeiInGwei);
+    }
+    HOLDFAST_TRY(storage::Statement insert,
+                 database.prepare("INSERT INTO payments VALUES (?1,?2,?3,?4,?5) ON CONFLICT (epoch, slot) DO UPDATE"
+                                  " SET gwei = coalesce(?3, gwei), wei = coalesce(?4, wei), payee = coalesce(?5, payee)"));
+    EarningsDatabase::bind(insert, {epoch.value, outcome.slot.value, gwei, wei});
+    if (payee) insert.bind_blob(5, payee->bytes.data(), payee->bytes.size());
+    return insert.run();
+}
+
+Result<void> store_outcome(const EarningsDatabase& database, Epoch epoch, const duties::DutyOutcome& outcome) {
+    constexpr const char* kBlock =
+        "INSERT INTO proposals (epoch, slot, validator, proposed, recorded) VALUES (?1,?2,?3,?4,1) ON CONFLICT (epoch, slot)"
+        " DO UPDATE SET validator = ?3, proposed = ?4, recorded = 1, reward = CASE WHEN ?4 THEN reward END";
+    constexpr const char* kLostPayload =
+        "INSERT INTO proposals (epoch, slot, validator, proposed, payload_missed) VALUES (?1,?2,?3,1,1)"
+        " ON CONFLICT (epoch, slot) DO UPDATE SET payload_missed = 1";
+    const bool missed = outcome.result == duties::DutyResult::kMissed;
+    if (missed) {
+        HOLDFAST_TRY(store_miss(database, to_miss(outcome, epoch)));
+    }
+    if (outcome.validators.empty() || outcome.result == duties::DutyResult::kPending) return success();
+    const std::uint64_t proposer = outcome.validators.front().value;
+    if (missed && outcome.kind == duties::DutyKind::kEnvelope) {
+        return database.run(kLostPayload, {epoch.value, outcome.slot.value, proposer});
+    }
+    if (outcome.kind != duties::DutyKind::kProposal) return success();
+    if (outcome.result != duties::DutyResult::kUnknown) {
+        HOLDFAST_TRY(database.run(kBlock, {epoch.value, outcome.slot.value, proposer, !missed}));
+    }
+    return store_payment(database, epoch, outcome);
+}
+
+Result<void> insert_validator_rows(const EarningsDatabase& database, EpochRange day, Epoch epoch,
+                                   const AttestationIncome& income) {
+    HOLDFAST_TRY(database.run("INSERT INTO days SELECT NULL, ?1, ?2 WHERE ?1 NOT IN (SELECT first_epoch FROM days)",
+                              {day.first.value, day.last.value}));
+    HOLDFAST_TRY(const std::optional<std::uint64_t> number,
+                 database.number("SELECT day FROM days WHERE first_epoch = ?1", {day.first.value}));
     HOLDFAST_TRY(storage::Statement detail,
                  database.prepare("INSERT OR REPLACE INTO validator_epochs VALUES (?1,?2,?3,?4,?5)"));
     HOLDFAST_TRY(
@@ -28,8 +112,8 @@ Result<void> insert_validator_rows(const EarningsDatabase& database, Epoch epoch
         const AttestationResult& result = row.result;
         EarningsDatabase::bind(detail, {epoch.value, row.validator.value, flags_of(result), result.reward, result.missed});
         HOLDFAST_TRY(detail.run());
-        EarningsDatabase::bind(daily, {epoch.value / kEpochsPerDay, row.validator.value, epoch.value % kEpochsPerDay,
-                                       !result.source && !result.target, result.reward, result.missed});
+        EarningsDatabase::bind(daily, {number.value_or(0), row.validator.value, epoch.value - day.first.value,
+                                       !result.included(), result.reward, result.missed});
         HOLDFAST_TRY(daily.run());
     }
     return database.run("DELETE FROM validator_epochs WHERE epoch <= (SELECT max(epoch) FROM attestation_epochs) - ?1",
@@ -53,14 +137,16 @@ Result<EarningsDatabase> EarningsFile::begin_write() const {
 
 // Whole days are deleted, so that the daily sums and the epochs always cover the same time.
 Result<void> EarningsFile::prune_and_commit(const EarningsDatabase& database, Epoch epoch) const {
-    const std::uint64_t day = (epoch.value - std::min(epoch.value, keep_ + 1)) / kEpochsPerDay;
-    for (const std::string_view table :
-         {"epochs", "uncounted", "attestation_epochs", "validator_epochs", "block_epochs", "proposals", "sync_rewards"}) {
+    HOLDFAST_TRY(const EpochRange oldest, find_day(database, calendar_, epoch - std::min(epoch.value, keep_ + 1)));
+    const std::uint64_t first = oldest.first.value;
+    for (const std::string_view table : {"epochs", "uncounted", "attestation_epochs", "validator_epochs", "block_epochs",
+                                         "proposals", "sync_rewards", "payments", "duty_misses"}) {
         const std::string sql = "DELETE FROM " + std::string{table} + " WHERE epoch < ?1";
-        HOLDFAST_TRY(database.run(sql.c_str(), {day * kEpochsPerDay}));
+        HOLDFAST_TRY(database.run(sql.c_str(), {first}));
     }
-    HOLDFAST_TRY(database.run("DELETE FROM validator_days WHERE day < ?1", {day}));
-    HOLDFAST_TRY(database.run("UPDATE recording SET first_epoch = ?1 WHERE first_epoch < ?1", {day * kEpochsPerDay}));
+    HOLDFAST_TRY(database.run("DELETE FROM validator_days WHERE day IN (SELECT day FROM days WHERE last_epoch < ?1)", {first}));
+    HOLDFAST_TRY(database.run("DELETE FROM days WHERE last_epoch < ?1", {first}));
+    HOLDFAST_TRY(database.run("UPDATE recording SET first_epoch = ?1 WHERE first_epoch < ?1", {first}));
     return database.run("COMMIT");
 }
 
@@ -71,9 +157,7 @@ Result<Recording> EarningsFile::add_keys(Epoch now, const std::vector<PublicKey>
     HOLDFAST_TRY(const std::optional<std::uint64_t> first, database.number("SELECT first_epoch FROM recording"));
     recording.first = Epoch{first.value_or(now.value)};
     const auto take_key = [&](SqlRow& row) {
-        PublicKey key;
-        const std::string_view bytes = row.blob();
-        std::copy_n(bytes.begin(), std::min(bytes.size(), key.bytes.size()), key.bytes.begin());
+        const auto key = row.bytes<PublicKey>().value_or(PublicKey{});
         recording.keys.emplace(key, Epoch{row.count()});
     };
     HOLDFAST_TRY(database.select("SELECT key, first_epoch FROM loaded_keys", {}, take_key));
@@ -82,7 +166,7 @@ Result<Recording> EarningsFile::add_keys(Epoch now, const std::vector<PublicKey>
     HOLDFAST_TRY(recording.blocks, recorded_epochs(database, "SELECT epoch FROM block_epochs ORDER BY epoch DESC LIMIT ?1"));
 
     const Epoch since = recording.keys.empty() && recording.blocks.empty() ? recording.first : now;
-    HOLDFAST_TRY(storage::Statement insert, database.prepare("INSERT INTO loaded_keys VALUES (?2, ?1)"));
+    HOLDFAST_TRY(storage::Statement insert, database.prepare("INSERT INTO loaded_keys VALUES (?2, ?1, NULL)"));
     for (const PublicKey& key : keys) {
         if (!recording.keys.emplace(key, since).second) continue;
         EarningsDatabase::bind(insert, {since.value});
@@ -91,6 +175,27 @@ Result<Recording> EarningsFile::add_keys(Epoch now, const std::vector<PublicKey>
     }
     HOLDFAST_TRY(database.run("COMMIT"));
     return recording;
+}
+
+Result<void> EarningsFile::add_indices(const std::vector<std::pair<PublicKey, ValidatorIndex>>& indices) const {
+    HOLDFAST_TRY(const EarningsDatabase database, begin_write());
+    HOLDFAST_TRY(storage::Statement update,
+                 database.prepare("UPDATE loaded_keys SET validator = ?1 WHERE key = ?2 AND validator IS NOT ?1"));
+    for (const auto& [key, index] : indices) {
+        EarningsDatabase::bind(update, {index.value});
+        update.bind_blob(2, key.bytes.data(), key.bytes.size());
+        HOLDFAST_TRY(update.run());
+    }
+    return database.run("COMMIT");
+}
+
+Result<void> EarningsFile::add_outcomes(const std::vector<duties::DutyOutcome>& outcomes) const {
+    if (outcomes.empty()) return success();
+    HOLDFAST_TRY(const EarningsDatabase database, begin_write());
+    for (const duties::DutyOutcome& outcome : outcomes) {
+        HOLDFAST_TRY(store_outcome(database, calendar_.epoch_of(outcome.slot), outcome));
+    }
+    return prune_and_commit(database, calendar_.epoch_of(outcomes.front().slot));
 }
 
 Result<void> EarningsFile::add_counts(const EpochRecord& record) const {
@@ -105,27 +210,34 @@ Result<void> EarningsFile::add_counts(const EpochRecord& record) const {
     return prune_and_commit(database, record.epoch);
 }
 
-Result<void> EarningsFile::add_attestations(Epoch epoch, const AttestationIncome& income) const {
+Result<void> EarningsFile::add_attestations(Epoch epoch, AttestationIncome income, std::vector<ValidatorIndex> included) const {
     HOLDFAST_TRY(const EarningsDatabase database, begin_write());
     HOLDFAST_TRY(const std::optional<std::uint64_t> known,
                  database.number("SELECT epoch FROM attestation_epochs WHERE epoch = ?1", {epoch.value}));
     if (known) return success();
+    HOLDFAST_TRY(apply_record(database, epoch, std::move(included), income));
     const AttestationTotals& totals = income.totals;
     const SqlIntegers values{epoch.value,         totals.due,          totals.included,     totals.source,
                              totals.target,       totals.head,         totals.head_unknown, totals.reward,
                              totals.ideal_source, totals.ideal_target, totals.ideal_head};
     HOLDFAST_TRY(database.run("INSERT INTO attestation_epochs VALUES (?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11)", values));
-    HOLDFAST_TRY(insert_validator_rows(database, epoch, income));
+    HOLDFAST_TRY(const EpochRange day, find_day(database, calendar_, epoch));
+    HOLDFAST_TRY(insert_validator_rows(database, day, epoch, income));
     return prune_and_commit(database, epoch);
 }
 
 Result<void> EarningsFile::add_blocks(Epoch epoch, const BlockIncome& income) const {
     constexpr const char* kAddProposal =
-        "INSERT INTO proposals VALUES (?1,?2,?3,?4,?5) ON CONFLICT (epoch, slot) DO UPDATE"
-        " SET validator = ?3, proposed = ?4, reward = CASE WHEN ?4 THEN coalesce(?5, reward) END";
+        "INSERT INTO proposals (epoch, slot, validator, proposed, reward) VALUES (?1,?2,?3,?4,?5) ON CONFLICT (epoch, slot)"
+        " DO UPDATE SET validator = ?3, proposed = CASE WHEN recorded AND ?5 IS NULL THEN proposed ELSE ?4 END,"
+        " reward = CASE WHEN ?4 THEN coalesce(?5, reward) END";
     HOLDFAST_TRY(const EarningsDatabase database, begin_write());
     for (const ProposalResult& one : income.proposals) {
         HOLDFAST_TRY(database.run(kAddProposal, {epoch.value, one.slot.value, one.validator.value, one.proposed, one.reward}));
+        if (!one.reward) continue;
+        const DutyMiss done{epoch, one.slot, std::string{duties::to_string(duties::DutyKind::kProposal)},
+                            "",    "",       {one.validator}};
+        HOLDFAST_TRY(remove_misses(database, done));
     }
     for (const beacon::SyncReward& one : income.sync_rewards) {
         HOLDFAST_TRY(database.run("INSERT OR REPLACE INTO sync_rewards VALUES (?1,?2,?3)",

@@ -1,15 +1,23 @@
 // The reading half of EarningsFile.
 #include <algorithm>
+#include <limits>
 #include <map>
+#include <set>
+#include <string>
 
 #include "instance/earnings/earnings_database.hpp"
 #include "instance/earnings/earnings_file.hpp"
+#include "instance/earnings/miss_table.hpp"
 
 namespace holdfast::instance {
 
 namespace {
 
 constexpr std::uint64_t kProposalsListed = 100;
+constexpr std::uint64_t kMissEpochsListed = 7 * kEpochsPerDay;
+constexpr const char* kSelectProposals =
+    "SELECT slot, validator, proposed, reward, payload_missed, gwei, wei, payee"
+    " FROM proposals LEFT JOIN payments USING (epoch, slot) ";
 
 validator::AttestationCounts read_counts(SqlRow& row) {
     return {row.count(), row.count(), row.count(), row.count(), row.count(), row.count()};
@@ -54,22 +62,58 @@ Result<void> read_epochs(const EarningsDatabase& database, Period& period) {
     return success();
 }
 
-// Whole days come from the daily sums, and a day that the period enters midway from the epochs, if those are still there.
+ProposalResult read_proposal(SqlRow& row) {
+    ProposalResult result{Slot{row.count()}, ValidatorIndex{row.count()}, row.count() != 0, row.nullable(), row.count() != 0};
+    const std::optional<std::int64_t> gwei = row.nullable();
+    const std::uint64_t wei = row.count();
+    if (gwei) result.value = static_cast<beacon::Wei>(*gwei) * kWeiInGwei + wei;
+    result.payee = row.bytes<Address>();
+    // A block that is not in the chain has paid nobody.
+    if (!result.proposed) {
+        result.value.reset();
+        result.payee.reset();
+    }
+    return result;
+}
+
+// Calls `take` with rows of validator, due, included, reward and missed. Whole days come from the daily sums. A day that the
+// period covers in part comes from its epochs if those are still there; otherwise it extends validator_epochs().
+Result<void> read_attestation_sums(const EarningsDatabase& database, Period& period, const std::function<void(SqlRow&)>& take) {
+    constexpr const char* kDays =
+        "SELECT day, min(epoch), max(epoch) FROM days CROSS JOIN attestation_epochs ON epoch BETWEEN first_epoch AND last_epoch"
+        " WHERE last_epoch >= ?1 AND first_epoch <= ?2 GROUP BY day HAVING max(epoch BETWEEN ?1 AND ?2)";
+    constexpr const char* kByEpoch =
+        "SELECT validator, 1, flags & ?3 != 0, reward, missed FROM validator_epochs"
+        " WHERE epoch BETWEEN ?1 AND ?2";
+    HOLDFAST_TRY(const std::optional<std::uint64_t> newest, database.number("SELECT max(epoch) FROM attestation_epochs"));
+    std::map<std::uint64_t, EpochRange> days;
+    const auto take_day = [&](SqlRow& row) {
+        const std::uint64_t day = row.count();
+        days[day] = {Epoch{row.count()}, Epoch{row.count()}};
+    };
+    HOLDFAST_TRY(database.select(kDays, {period.first.value, period.last.value}, take_day));
+    for (const auto& [day, recorded] : days) {
+        const EpochRange part{std::max(recorded.first, period.first), std::min(recorded.last, period.last)};
+        if (part != recorded && part.first.value + kDetailEpochs > newest.value_or(0)) {
+            HOLDFAST_TRY(database.select(
+                kByEpoch, {part.first.value, part.last.value, kSourceBit | kTargetBit | kWithoutRewardBit}, take));
+            continue;
+        }
+        period.validators_first = std::min(period.validators_first, recorded.first);
+        period.validators_last = std::max(period.validators_last, recorded.last);
+        HOLDFAST_TRY(database.select("SELECT validator, due, due - absent, reward, missed FROM validator_days WHERE day = ?1",
+                                     {day}, take));
+    }
+    return success();
+}
+
 // Rows are added up here, because GROUP BY would first sort millions of them in memory.
 Result<void> read_validators(const EarningsDatabase& database, Period& period) {
-    const std::uint64_t day = period.first.value / kEpochsPerDay;
-    const std::uint64_t day_start = day * kEpochsPerDay;
-    HOLDFAST_TRY(const std::optional<std::uint64_t> newest, database.number("SELECT max(epoch) FROM attestation_epochs"));
-    HOLDFAST_TRY(const std::optional<std::uint64_t> earlier,
-                 database.number("SELECT min(epoch) FROM attestation_epochs WHERE epoch >= ?1 AND epoch < ?2",
-                                 {day_start, period.first.value}));
-    const bool by_epoch = earlier && period.first.value + kDetailEpochs > newest.value_or(0);
-    period.validators_first = earlier && !by_epoch ? Epoch{*earlier} : period.first;
-
-    std::map<std::uint64_t, ValidatorTotals> all;
+    std::map<ValidatorIndex, ValidatorTotals> all;
+    ValidatorTotals unselected;
     const auto totals_of = [&](SqlRow& row) -> ValidatorTotals& {
-        const std::uint64_t index = row.count();
-        return all.try_emplace(index, ValidatorTotals{ValidatorIndex{index}}).first->second;
+        const ValidatorIndex index{row.count()};
+        return period.selects(index) ? all.try_emplace(index, ValidatorTotals{index}).first->second : unselected;
     };
     const auto attestations = [&](SqlRow& row) {
         ValidatorTotals& totals = totals_of(row);
@@ -83,23 +127,100 @@ Result<void> read_validators(const EarningsDatabase& database, Period& period) {
         ++totals.proposals_due;
         totals.proposed += row.count();
         totals.income.proposals += row.amount();
+        totals.payloads_missed += row.count();
     };
     const auto sync = [&](SqlRow& row) {
         ValidatorTotals& totals = totals_of(row);
         totals.income.sync_committees += row.amount();
     };
-    if (by_epoch) {
-        HOLDFAST_TRY(database.select(
-            "SELECT validator, 1, flags & ?3 != 0, reward, missed FROM validator_epochs WHERE epoch >= ?1 AND epoch < ?2",
-            {period.first.value, day_start + kEpochsPerDay, kSourceBit | kTargetBit}, attestations));
-    }
-    HOLDFAST_TRY(database.select("SELECT validator, due, due - absent, reward, missed FROM validator_days WHERE day >= ?1",
-                                 {by_epoch ? day + 1 : day}, attestations));
-    const SqlIntegers range{period.validators_first.value, period.last.value};
-    HOLDFAST_TRY(
-        database.select("SELECT validator, proposed, reward FROM proposals WHERE epoch BETWEEN ?1 AND ?2", range, proposals));
+    HOLDFAST_TRY(read_attestation_sums(database, period, attestations));
+    const SqlIntegers range{period.validators_first.value, period.validators_last.value};
+    HOLDFAST_TRY(database.select(
+        "SELECT validator, proposed, reward, proposed AND payload_missed FROM proposals WHERE epoch BETWEEN ?1 AND ?2", range,
+        proposals));
     HOLDFAST_TRY(database.select("SELECT validator, reward FROM sync_rewards WHERE epoch BETWEEN ?1 AND ?2", range, sync));
+    if (period.selection) {
+        for (const ValidatorIndex index : *period.selection) all.try_emplace(index, ValidatorTotals{index});
+    }
     for (const auto& entry : all) period.validators.push_back(entry.second);
+    return success();
+}
+
+Error unknown_validators(const std::vector<std::string>& ids) {
+    constexpr std::size_t kNamed = 3;
+    std::string text = "validators: the history of this instance does not contain " + ids.front();
+    for (std::size_t i = 1; i < std::min(ids.size(), kNamed); ++i) text += ", " + ids[i];
+    if (ids.size() > kNamed) text += " and " + std::to_string(ids.size() - kNamed) + " more";
+    return failure(ErrorCode::kInvalidArgument, text + "; it has only validators whose keys it has loaded");
+}
+
+// Fills `keys`, and resolves the selection.
+Result<void> read_keys(const EarningsDatabase& database, const std::optional<ValidatorSelection>& wanted, Period& period) {
+    std::set<PublicKey> keys;
+    std::set<ValidatorIndex> indices;
+    if (wanted) {
+        keys.insert(wanted->keys.begin(), wanted->keys.end());
+        indices.insert(wanted->indices.begin(), wanted->indices.end());
+    }
+    const auto take = [&](SqlRow& row) {
+        const LoadedKey loaded{row.bytes<PublicKey>().value_or(PublicKey{}), Epoch{row.count()}};
+        const std::optional<std::int64_t> stored = row.nullable();
+        const bool named = keys.erase(loaded.key) > 0;
+        if (!stored) {
+            if (named) period.keys_without_index.push_back(loaded.key);
+            return;
+        }
+        const ValidatorIndex index{static_cast<std::uint64_t>(*stored)};
+        if (named) indices.insert(index);
+        if (!wanted || indices.contains(index)) period.keys.emplace(index, loaded);
+    };
+    HOLDFAST_TRY(database.select("SELECT key, first_epoch, validator FROM loaded_keys", {}, take));
+    if (wanted) period.selection.emplace(indices.begin(), indices.end());
+    if (keys.empty()) return success();
+    std::vector<std::string> unknown;
+    unknown.reserve(keys.size());
+    for (const PublicKey& key : keys) unknown.push_back(to_hex(key));
+    return unknown_validators(unknown);
+}
+
+// A key that was removed before schema version 2 has no stored index, but its figures show that it was ours.
+Result<void> check_selected_indices(const Period& period) {
+    std::vector<std::string> unknown;
+    for (const ValidatorTotals& one : period.validators) {
+        if (one == ValidatorTotals{one.validator} && !period.keys.contains(one.validator))
+            unknown.push_back(to_string(one.validator));
+    }
+    if (!unknown.empty()) return unknown_validators(unknown);
+    return success();
+}
+
+// Extends the period to the validators' epochs, so that its lists and figures cover the same time.
+Result<void> read_proposals(const EarningsDatabase& database, Period& period) {
+    const EpochRange epochs = period.validator_epochs();
+    if (epochs.first < period.first) period.added.push_back({epochs.first, period.first - 1});
+    if (epochs.last > period.last) period.added.push_back({period.last + 1, epochs.last});
+    period.first = epochs.first;
+    period.last = epochs.last;
+    const std::string sql = std::string{kSelectProposals} + "WHERE epoch BETWEEN ?1 AND ?2 ORDER BY epoch, slot";
+    return database.select(sql.c_str(), {epochs.first.value, epochs.last.value}, [&](SqlRow& row) {
+        const ProposalResult proposal = read_proposal(row);
+        if (period.selects(proposal.validator)) period.proposals.push_back(proposal);
+    });
+}
+
+// The misses of the recent epochs, and then those of older proposals.
+Result<void> read_own_misses(const EarningsDatabase& database, const Calendar& calendar, ValidatorIndex validator, Epoch first,
+                             ValidatorIncome& result) {
+    HOLDFAST_TRY(result.misses, misses_of(database, validator, {first, Epoch{std::numeric_limits<std::int64_t>::max()}}));
+    for (const ProposalResult& proposal : result.proposals) {
+        const Epoch epoch = calendar.epoch_of(proposal.slot);
+        if (proposal.done() || epoch >= first) continue;
+        HOLDFAST_TRY(const std::vector<DutyMiss> older, misses_of(database, validator, {epoch, epoch}));
+        for (const DutyMiss& miss : older) {
+            const bool of_proposal = miss.is(duties::DutyKind::kProposal) || miss.is(duties::DutyKind::kEnvelope);
+            if (of_proposal && miss.slot == proposal.slot) result.misses.push_back(miss);
+        }
+    }
     return success();
 }
 
@@ -121,6 +242,7 @@ AttestationResult read_attestation(SqlRow& row) {
     const std::uint64_t flags = row.count();
     AttestationResult result{epoch, (flags & kSourceBit) != 0, (flags & kTargetBit) != 0};
     if ((flags & kHeadUnknownBit) == 0) result.head = (flags & kHeadBit) != 0;
+    result.without_reward = (flags & kWithoutRewardBit) != 0;
     result.reward = row.amount();
     result.missed = row.amount();
     return result;
@@ -130,32 +252,44 @@ Epoch first_of(Epoch last, std::uint64_t count) { return Epoch{last.value + 1 - 
 
 }  // namespace
 
-Result<std::optional<Period>> EarningsFile::period(std::optional<Epoch> last, std::uint64_t count, bool validators) const {
+Result<std::optional<Period>> EarningsFile::period(const PeriodQuery& query) const {
     HOLDFAST_TRY(const EarningsDatabase database, EarningsDatabase::open(path_, chain_));
     HOLDFAST_TRY(const std::optional<std::uint64_t> migrated, database.number("SELECT migrated_epoch FROM recording"));
     HOLDFAST_TRY(const std::optional<std::uint64_t> oldest,
                  database.number("SELECT min(epoch) FROM (SELECT first_epoch AS epoch FROM recording"
                                  " UNION ALL SELECT min(epoch) FROM epochs)"));
-    if (migrated) last = std::max(last.value_or(Epoch{}), Epoch{*migrated});
-    if (!last || !oldest || *oldest > last->value) return std::optional<Period>{};
-    Period period{std::max(Epoch{*oldest}, first_of(*last, std::min(count, keep_))), *last};
-    HOLDFAST_TRY(read_epochs(database, period));
-    if (validators) {
-        HOLDFAST_TRY(read_validators(database, period));
+    const std::optional<Epoch> newest = migrated ? std::max(query.newest.value_or(Epoch{}), Epoch{*migrated}) : query.newest;
+    if (!newest || !oldest) return std::optional<Period>{};
+    Period period{std::max(Epoch{*oldest}, query.first.value_or(first_of(*newest, std::min(query.count, keep_)))),
+                  std::min(*newest, query.last.value_or(*newest))};
+    if (period.first > period.last) return std::optional<Period>{};
+    period.validators_first = period.first;
+    period.validators_last = period.last;
+    if (query.duties || query.selection) {
+        HOLDFAST_TRY(read_keys(database, query.selection, period));
     }
+    if (query.validators) {
+        HOLDFAST_TRY(read_validators(database, period));
+        HOLDFAST_TRY(read_misses(database, period, query.duties));
+    }
+    if (query.selection) {
+        HOLDFAST_TRY(check_selected_indices(period));
+    }
+    if (query.duties) {
+        HOLDFAST_TRY(read_proposals(database, period));
+    }
+    HOLDFAST_TRY(read_epochs(database, period));
     return std::optional{std::move(period)};
 }
 
-// The subqueries with IN let SQLite look rows up by their primary key, instead of reading those of all validators.
+// The joins and subqueries let SQLite look rows up by their primary key, instead of reading those of all validators.
 Result<ValidatorIncome> EarningsFile::of_validator(ValidatorIndex validator, std::optional<Epoch> last) const {
     HOLDFAST_TRY(const EarningsDatabase database, EarningsDatabase::open(path_, chain_));
     ValidatorIncome result;
-    const auto take_proposal = [&](SqlRow& row) {
-        result.proposals.push_back({Slot{row.count()}, validator, row.count() != 0, row.nullable()});
-    };
-    HOLDFAST_TRY(
-        database.select("SELECT slot, proposed, reward FROM proposals WHERE validator = ?1 ORDER BY slot DESC LIMIT ?2",
-                        {validator.value, kProposalsListed}, take_proposal));
+    const std::string proposals = std::string{kSelectProposals} + "WHERE validator = ?1 ORDER BY slot DESC LIMIT ?2";
+    const auto take_proposal = [&](SqlRow& row) { result.proposals.push_back(read_proposal(row)); };
+    HOLDFAST_TRY(database.select(proposals.c_str(), {validator.value, kProposalsListed}, take_proposal));
+    HOLDFAST_TRY(read_own_misses(database, calendar_, validator, first_of(last.value_or(Epoch{}), kMissEpochsListed), result));
     if (!last) return result;
 
     IncomeSummary all;
@@ -167,9 +301,9 @@ Result<ValidatorIncome> EarningsFile::of_validator(ValidatorIndex validator, std
         all.income.missed += row.amount();
     };
     HOLDFAST_TRY(
-        database.select("SELECT day * ?2 + first_offset, reward, missed FROM validator_days"
-                        " WHERE day IN (SELECT epoch / ?2 FROM attestation_epochs) AND validator = ?1",
-                        {validator.value, kEpochsPerDay}, take_day));
+        database.select("SELECT first_epoch + first_offset, reward, missed FROM days CROSS JOIN validator_days USING (day)"
+                        " WHERE validator = ?1",
+                        {validator.value}, take_day));
     if (all.first > all.last) return result;
 
     IncomeSummary day;

@@ -1,11 +1,12 @@
-// Recorded consensus-layer income, as the validator pages read it. Execution-layer fees and builder payments are not included.
-// Amounts are in Gwei, and negative where penalties exceed rewards.
+// Recorded income and duties, as the validator pages read them. Income is the consensus layer's, in Gwei, and negative where
+// penalties exceed rewards.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <vector>
 
+#include "instance/earnings/duty_miss.hpp"
 #include "shared/base/result.hpp"
 #include "shared/base/task.hpp"
 #include "shared/base/time.hpp"
@@ -50,7 +51,9 @@ struct AttestationResult {
     std::optional<bool> head{};  // unknown during an inactivity leak, when it is neither rewarded nor penalised
     std::int64_t reward{0};
     std::int64_t missed{0};
+    bool without_reward{false};  // the record of duties found it in a block, although it earned nothing
 
+    [[nodiscard]] bool included() const { return source || target || without_reward; }
     friend bool operator==(const AttestationResult&, const AttestationResult&) = default;
 };
 
@@ -59,7 +62,12 @@ struct ProposalResult {
     ValidatorIndex validator;
     bool proposed{false};                  // false: the chain has no block in this slot
     std::optional<std::int64_t> reward{};  // nothing for a missed block, or if no beacon node could compute it
+    bool payload_missed{false};
+    // On the execution layer; known only if this instance made the block.
+    std::optional<beacon::Wei> value{};
+    std::optional<Address> payee{};
 
+    [[nodiscard]] bool done() const { return proposed && !payload_missed; }
     friend bool operator==(const ProposalResult&, const ProposalResult&) = default;
 };
 
@@ -69,8 +77,10 @@ struct ValidatorIncome {
     std::optional<IncomeSummary> all;       // everything that is kept
     // Newest first, of the last 225 epochs. An epoch appears two epochs after its start; a gap has no entry.
     std::vector<AttestationResult> attestations;
-    // Newest first, at most 100. A proposal appears in the following epoch.
+    // Newest first, at most 100.
     std::vector<ProposalResult> proposals;
+    // Newest first: the last 225 of each duty in the last 1,575 epochs, and those of `proposals`.
+    std::vector<DutyMiss> misses;
 };
 
 // For the I/O thread.
@@ -85,7 +95,7 @@ public:
 
     // All validators over the last 225 epochs (a day on mainnet), from memory. Nothing before the first epoch is complete.
     [[nodiscard]] virtual std::optional<IncomeSummary> last_day() const = 0;
-    // Reads the database on a thread of its own, and fails only if that cannot be read.
+    // Reads the database on a thread of its own, and fails if that cannot be read within a few seconds.
     virtual Task<Result<ValidatorIncome>> of_validator(ValidatorIndex validator) = 0;
 };
 

@@ -1,10 +1,15 @@
 // The data that is recorded for an epoch and read back for a period. Amounts are in Gwei.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
+#include <utility>
 #include <vector>
 
+#include "instance/earnings/calendar.hpp"
 #include "instance/earnings/income.hpp"
 #include "shared/base/types.hpp"
 #include "shared/beacon/messages/rewards.hpp"
@@ -13,13 +18,10 @@
 
 namespace holdfast::instance {
 
-// A day on mainnet.
-inline constexpr std::uint64_t kEpochsPerDay = 225;
-
 // The attestations of all our validators in one epoch, from the rewards API.
 struct AttestationTotals {
     std::uint64_t due{0};
-    std::uint64_t included{0};  // with a timely source or target
+    std::uint64_t included{0};  // see AttestationResult::included()
     std::uint64_t source{0};
     std::uint64_t target{0};
     std::uint64_t head{0};
@@ -78,19 +80,56 @@ struct ValidatorTotals {
     std::uint64_t proposals_due{0};
     std::uint64_t proposed{0};
     Income income{};
+    std::uint64_t payloads_missed{0};  // of `proposed`
 
     friend bool operator==(const ValidatorTotals&, const ValidatorTotals&) = default;
+};
+
+struct ValidatorSelection {
+    std::vector<ValidatorIndex> indices{};
+    std::vector<PublicKey> keys{};
+};
+
+struct PeriodQuery {
+    std::optional<Epoch> newest{};       // the last epoch whose rewards were due; nothing before the first
+    std::uint64_t count{kEpochsPerDay};  // of epochs up to `newest`, unless `first` is given
+    bool validators{false};              // also read each validator's totals, and count the misses
+    bool duties{false};                  // with `validators`: also list the keys, misses and proposals
+    std::optional<Epoch> first{};
+    std::optional<Epoch> last{};
+    std::optional<ValidatorSelection> selection{};  // with `validators`
+};
+
+struct LoadedKey {
+    PublicKey key;
+    Epoch since;
 };
 
 struct Period {
     Epoch first;
     Epoch last;
-    std::vector<EpochRecord> records{};  // oldest first; an epoch of which nothing is known has none
-    // By index, for the epochs from `validators_first` on. That is before `first` if only daily sums are left of that time.
+    std::vector<EpochRecord> records{};  // of all validators, oldest first; an epoch of which nothing is known has none
+    // By index, for validator_epochs().
     std::vector<ValidatorTotals> validators{};
     Epoch validators_first{};
     page::Currency currency{};
+    Epoch validators_last{};
+    // Ascending. It applies to `validators` and to all that follows.
+    std::optional<std::vector<ValidatorIndex>> selection{};
+    std::vector<PublicKey> keys_without_index{};                                 // of the selection
+    std::map<std::pair<std::string, std::string>, std::uint64_t> miss_counts{};  // by duty and reason
 
+    // With PeriodQuery::duties, the period is validator_epochs(), and these are its parts that were not requested.
+    std::vector<EpochRange> added{};
+    std::map<ValidatorIndex, LoadedKey> keys{};
+    std::vector<DutyMiss> misses{};  // oldest first; a very long list is cut off
+    std::vector<ProposalResult> proposals{};
+
+    // More than the period, if that begins or ends within a day of which only the sums are left.
+    [[nodiscard]] EpochRange validator_epochs() const { return {validators_first, std::max(last, validators_last)}; }
+    [[nodiscard]] bool selects(ValidatorIndex index) const {
+        return !selection || std::ranges::binary_search(*selection, index);
+    }
     [[nodiscard]] std::uint64_t epochs() const { return last.value - first.value + 1; }
 };
 

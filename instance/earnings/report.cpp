@@ -77,16 +77,62 @@ std::string validators_table(const Period& period, std::size_t count) {
     return text;
 }
 
-std::string worst_epochs_table(const Period& period, const EpochStart& start) {
+std::string worst_epochs_table(const Period& period, const Calendar& calendar) {
     std::string text;
     for (const EpochRecord& record : worst_epochs(period)) {
         const validator::AttestationCounts counts = attestation_counts(record);
         const std::optional<double> missed = missed_gwei(record);
         text += fmt::format("  {} ({} UTC): {} attestations included, {} with the correct head{}\n", record.epoch.value,
-                            minute_text(start(record.epoch)), part_text(counts.included, counts.due), counts.head,
+                            minute_text(calendar.start_of(record.epoch)), part_text(counts.included, counts.due), counts.head,
                             missed ? ", " + period.currency.text(std::llround(*missed), kAmountDecimals) + " missed" : "");
     }
     return text.empty() ? text : "\nEpochs with the largest losses\n" + text;
+}
+
+std::string misses_table(const Period& period) {
+    std::string text;
+    for (const MissTotal& total : miss_totals(period)) {
+        text += fmt::format("  {:>10}  {}: {}\n", total.count, duty_text(total.duty), reason_text(total.reason));
+    }
+    return text.empty() ? text : "\nMissed duties\n" + text;
+}
+
+std::string blocks_table(const Period& period, const Calendar& calendar) {
+    std::string text;
+    for (const ProposalResult& block : period.proposals) {
+        std::string result = block.proposed ? "payload missed" : "missed";
+        if (block.done()) {
+            result = (block.value ? block_value_text(*block.value, period.currency.scale != 1) : "value unknown") +
+                     (block.payee ? ", paid to " + to_hex(*block.payee) : "");
+        }
+        text += fmt::format("  slot {} ({} UTC), validator {}: {}\n", block.slot.value,
+                            minute_text(calendar.start_of(block.slot)), block.validator.value, result);
+    }
+    return text.empty() ? text : "\nBlocks\n" + text;
+}
+
+// "epochs 7 to 9 (2027-01-15 08:44 to 2027-01-15 09:04 UTC)"
+std::string dated_epochs_text(EpochRange range, const Calendar& calendar) {
+    return fmt::format("{} ({} to {} UTC)", epochs_text(range.first, range.last), minute_text(calendar.start_of(range.first)),
+                       minute_text(calendar.start_of(range.last + 1)));
+}
+
+// The parts of the requested range that lie outside the period.
+std::vector<std::string> range_notes(const Report& report) {
+    std::vector<std::string> notes;
+    for (const UnknownRange& one : unknown_ranges(report)) {
+        if (one.cause == UnknownCause::kGap) continue;
+        notes.push_back((one.cause == UnknownCause::kNotRecorded ? "Not recorded, or no longer kept: " : "Not complete yet: ") +
+                        dated_epochs_text(one.epochs, report.calendar) + ".");
+    }
+    return notes;
+}
+
+std::string earned_text(std::int64_t gwei, const Period& period) {
+    const std::uint64_t gaps = summary_of(period).gaps;
+    if (gaps == period.epochs()) return "Income is unknown for this period";
+    return period.currency.text(std::abs(gwei), kAmountDecimals) + (gwei < 0 ? " lost" : " earned") +
+           (gaps > 0 ? ", with " + part_text(gaps, period.epochs()) + " epochs missing" : "");
 }
 
 }  // namespace
@@ -102,18 +148,70 @@ std::string minute_text(WallTime when) {
     return second_text(when).substr(0, kMinutes);
 }
 
-std::string span_text(const Period& period, const EpochStart& start) {
-    return fmt::format("{}, from {} UTC", epochs_text(period.first, period.last), minute_text(start(period.first)));
+std::string span_text(const Period& period, const Calendar& calendar) {
+    return fmt::format("{}, from {} UTC", epochs_text(period.first, period.last), minute_text(calendar.start_of(period.first)));
 }
 
-std::string headline_text(const Period& period) {
-    const IncomeSummary summary = summary_of(period);
-    if (summary.gaps == period.epochs()) return "Income is unknown for this period";
-    const std::int64_t total = summary.income.total();
-    std::string text = period.currency.text(std::abs(total), kAmountDecimals) + (total < 0 ? " lost" : " earned");
-    if (summary.gaps > 0) text += ", with " + part_text(summary.gaps, period.epochs()) + " epochs missing";
-    return text;
+std::string_view to_string(UnknownCause cause) {
+    switch (cause) {
+        case UnknownCause::kNotRecorded: return "not_recorded";
+        case UnknownCause::kGap: return "gap";
+        case UnknownCause::kNotComplete: break;
+    }
+    return "not_complete";
 }
+
+std::vector<UnknownRange> unknown_ranges(const Report& report) {
+    std::vector<UnknownRange> ranges;
+    if (!report.period) {
+        if (report.first && report.last) ranges.push_back({{*report.first, *report.last}, UnknownCause::kNotRecorded});
+        return ranges;
+    }
+    const Period& period = *report.period;
+    if (report.first && *report.first < period.first)
+        ranges.push_back({{*report.first, period.first - 1}, UnknownCause::kNotRecorded});
+    for (const auto& [first, last] : gaps_of(period)) ranges.push_back({{first, last}, UnknownCause::kGap});
+    if (report.last && *report.last > period.last)
+        ranges.push_back({{period.last + 1, *report.last}, UnknownCause::kNotComplete});
+    return ranges;
+}
+
+std::pair<std::string, std::string> empty_report_text(const Report& report) {
+    if (!report.first) return {kNoEpochYet, kWhenFirstEpoch};
+    return {"Nothing is recorded for this period",
+            "An epoch appears two epochs after its start, and stays for --earnings-days."};
+}
+
+std::vector<std::string> duty_notes(const Report& report) {
+    if (!report.period) {
+        const auto [headline, note] = empty_report_text(report);
+        return {headline + ". " + note};
+    }
+    const Period& period = *report.period;
+    std::vector<std::string> notes = range_notes(report);
+    if (summary_of(period).gaps > 0) notes.push_back(gaps_text(period) + " So are its counts of attestations and proposals.");
+    for (const EpochRange added : period.added) {
+        notes.push_back("Only daily sums are left of that time, so the report also includes " +
+                        dated_epochs_text(added, report.calendar) + ".");
+    }
+    const auto loaded_later = [&period](const auto& entry) { return entry.second.since > period.first; };
+    if (const auto later = static_cast<std::uint64_t>(std::ranges::count_if(period.keys, loaded_later)); later > 0) {
+        notes.push_back(count_text(later, "key was", "keys were") +
+                        " loaded after the period began. A validator counts only while its key is loaded.");
+    }
+    if (!period.keys_without_index.empty()) {
+        notes.push_back(count_text(period.keys_without_index.size(), "key has", "keys have") +
+                        " no figures, because no validator index is recorded.");
+    }
+    if (const std::uint64_t unknown = block_values(period).unknown; unknown > 0) {
+        notes.push_back("The value of " + count_text(unknown, "block") +
+                        " is unknown here. Only the instance that made a block knows its value.");
+    }
+    notes.emplace_back("Income is the consensus layer's. It does not include the blocks' values.");
+    return notes;
+}
+
+std::string headline_text(const Period& period) { return earned_text(summary_of(period).income.total(), period); }
 
 std::vector<std::string> headline_notes(const Report& report) {
     const Period& period = *report.period;
@@ -125,6 +223,7 @@ std::vector<std::string> headline_notes(const Report& report) {
         const std::string average = percent.average ? "; the network average is " + percent_text(*percent.average) : "";
         notes.push_back("Attestations earned " + percent_text(*percent.ours) + " of the maximum" + average + ".");
     }
+    for (std::string& note : range_notes(report)) notes.push_back(std::move(note));
     std::uint64_t uncounted = 0;
     for (const EpochRecord& record : period.records) uncounted += record.attestations ? 0 : record.uncounted;
     if (uncounted > 0) {
@@ -201,6 +300,7 @@ std::string validators_title(const Period& period, std::size_t listed) {
         title = fmt::format("The {} of {} validators that missed most", listed, page::grouped_text(period.validators.size()));
     }
     if (period.validators_first < period.first) title += ", from epoch " + to_string(period.validators_first);
+    if (period.validators_last > period.last) title += ", to epoch " + to_string(period.validators_last);
     return title;
 }
 
@@ -213,7 +313,7 @@ std::string report_csv(const Report& report) {
     for (const EpochRecord& record : report.period->records) {
         const validator::AttestationCounts counts = attestation_counts(record);
         if (counts.due == 0 && !(record.complete() && record.sync_reward != 0)) continue;
-        text += fmt::format("{},{},{}", record.epoch.value, second_text(report.start(record.epoch)), counts.due);
+        text += fmt::format("{},{},{}", record.epoch.value, second_text(report.calendar.start_of(record.epoch)), counts.due);
         text += attestation_cells(counts, record.ours, missed_gwei(record));
         text += attestation_cells(record.all, record.all, average_missed_gwei(record));
         text += income_cells(record) + "\n";
@@ -230,17 +330,18 @@ std::string validators_csv(const Report& report) {
     const std::uint64_t gaps = summary_of(period).gaps;
     for (const ValidatorTotals& one : period.validators) {
         const Income& income = one.income;
-        text += fmt::format("{},{},{},{},{},{},{},{},{},{},{},{},{}\n", one.validator.value, period.validators_first.value,
-                            period.last.value, one.due, one.included, income.missed, income.total(), income.attestations,
-                            income.proposals, income.sync_committees, one.proposals_due, one.proposed, gaps);
+        text +=
+            fmt::format("{},{},{},{},{},{},{},{},{},{},{},{},{}\n", one.validator.value, period.validators_first.value,
+                        period.validator_epochs().last.value, one.due, one.included, income.missed, income.total(),
+                        income.attestations, income.proposals, income.sync_committees, one.proposals_due, one.proposed, gaps);
     }
     return text;
 }
 
 std::string report_text(const Report& report, bool all_validators) {
-    if (!report.period) return fmt::format("{}. {}\n", kNoEpochYet, kWhenFirstEpoch);
+    if (!report.period) return duty_notes(report).front() + "\n";
     const Period& period = *report.period;
-    std::string text = headline_text(period) + " (" + span_text(period, report.start) + ")\n";
+    std::string text = headline_text(period) + " (" + span_text(period, report.calendar) + ")\n";
     for (const std::string& note : headline_notes(report)) text += note + "\n";
     text += fmt::format("\n{:<38}{:>14}\n", "Income", period.currency.unit);
     for (const ReportRow& row : income_rows(period)) text += fmt::format("  {:<36}{:>14}\n", row.name, row.ours);
@@ -248,7 +349,20 @@ std::string report_text(const Report& report, bool all_validators) {
     if (!rows.empty()) text += fmt::format("\n{:<38}{:>14}{:>18}\n", attestations_title(period), "yours", "network average");
     for (const ReportRow& row : rows) text += fmt::format("  {:<36}{:>14}{:>18}\n", row.name, row.ours, row.average);
     text += validators_table(period, all_validators ? period.validators.size() : kValidatorsListed);
-    return text + worst_epochs_table(period, report.start);
+    return text + misses_table(period) + worst_epochs_table(period, report.calendar);
+}
+
+std::string selection_text(const Report& report) {
+    if (!report.period) return duty_notes(report).front() + "\n";
+    const Period& period = *report.period;
+    const ValidatorTotals sum = sum_of_validators(period);
+    std::string text = fmt::format("{}: {}, {}\n{} attestations included, {} blocks proposed.\n",
+                                   earned_text(sum.income.total(), period), count_text(period.validators.size(), "validator"),
+                                   dated_epochs_text({period.first, period.last}, report.calendar),
+                                   part_text(sum.included, sum.due), part_text(sum.proposed, sum.proposals_due));
+    for (const std::string& note : duty_notes(report)) text += note + "\n";
+    return text + validators_table(period, period.validators.size()) + misses_table(period) +
+           blocks_table(period, report.calendar);
 }
 
 }  // namespace holdfast::instance

@@ -168,7 +168,7 @@ std::string report_chart(const Report& report, std::uint64_t width) {
                         kBarsTop - 10, scale, kLeft, kBarsBottom, right);
     const auto label = [&](Epoch epoch) {
         const std::string name = epochs_text(epoch, epoch);
-        return wide < kRoomForDates ? name : name + ", " + minute_text(report.start(epoch)) + " UTC";
+        return wide < kRoomForDates ? name : name + ", " + minute_text(report.calendar.start_of(epoch)) + " UTC";
     };
     text += fmt::format("<text x=\"{}\" y=\"{}\">{}</text><text x=\"{}\" y=\"{}\" text-anchor=\"end\">{}</text>\n", kLeft,
                         kHeight - 10, label(report.period->first), right, kHeight - 10, label(report.period->last));

@@ -139,4 +139,55 @@ std::vector<ValidatorTotals> listed_validators(const Period& period, std::size_t
     return listed;
 }
 
+ValidatorTotals sum_of_validators(const Period& period) {
+    ValidatorTotals sum;
+    for (const ValidatorTotals& one : period.validators) {
+        sum.due += one.due;
+        sum.included += one.included;
+        sum.proposals_due += one.proposals_due;
+        sum.proposed += one.proposed;
+        sum.payloads_missed += one.payloads_missed;
+        sum.income.add(one.income);
+    }
+    return sum;
+}
+
+std::vector<MissTotal> miss_totals(const Period& period) {
+    using duties::DutyKind;
+    auto counts = period.miss_counts;
+    const auto stored = [&period](DutyKind kind) {
+        std::uint64_t sum = 0;
+        for (const auto& [key, count] : period.miss_counts) sum += key.first == duties::to_string(kind) ? count : 0;
+        return sum;
+    };
+    const auto add_rest = [&counts](DutyKind kind, std::uint64_t missed, std::uint64_t known) {
+        if (missed > known) counts[{std::string{duties::to_string(kind)}, ""}] += missed - known;
+    };
+    const ValidatorTotals sum = sum_of_validators(period);
+    add_rest(DutyKind::kAttestation, sum.due - sum.included, stored(DutyKind::kAttestation));
+    add_rest(DutyKind::kProposal, sum.proposals_due - sum.proposed, stored(DutyKind::kProposal));
+    std::vector<MissTotal> totals;
+    totals.reserve(counts.size());
+    for (const auto& [key, count] : counts) totals.push_back({key.first, key.second, count});
+    std::ranges::stable_sort(totals, std::ranges::greater{}, &MissTotal::count);
+    return totals;
+}
+
+std::uint64_t unlisted_misses(const Period& period) {
+    std::uint64_t count = 0;
+    for (const MissTotal& total : miss_totals(period)) count += total.count;
+    for (const DutyMiss& miss : period.misses) count -= miss.validators.size() + miss.unnamed;
+    return count;
+}
+
+BlockValues block_values(const Period& period) {
+    BlockValues values;
+    for (const ProposalResult& proposal : period.proposals) {
+        if (!proposal.done()) continue;
+        values.sum += proposal.value.value_or(0);
+        if (!proposal.value) ++values.unknown;
+    }
+    return values;
+}
+
 }  // namespace holdfast::instance

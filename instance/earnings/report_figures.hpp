@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -39,5 +40,25 @@ struct Effectiveness {
 [[nodiscard]] std::vector<EpochRecord> worst_epochs(const Period& period);
 // All of them by index if there are at most `count`, else the `count` that missed most.
 [[nodiscard]] std::vector<ValidatorTotals> listed_validators(const Period& period, std::size_t count);
+
+// The sum of Period::validators.
+[[nodiscard]] ValidatorTotals sum_of_validators(const Period& period);
+
+struct MissTotal {
+    std::string duty;
+    std::string reason;  // empty if none was recorded
+    std::uint64_t count{0};
+};
+// The largest first. It includes the misses of which only counts are stored.
+[[nodiscard]] std::vector<MissTotal> miss_totals(const Period& period);
+// How many of those are not in Period::misses.
+[[nodiscard]] std::uint64_t unlisted_misses(const Period& period);
+
+// Of the proposals that were done.
+struct BlockValues {
+    beacon::Wei sum{0};
+    std::uint64_t unknown{0};
+};
+[[nodiscard]] BlockValues block_values(const Period& period);
 
 }  // namespace holdfast::instance

@@ -80,6 +80,7 @@ Task<Result<void>> DutyRuntime::start(SteadyTime deadline) {
 Task<void> DutyRuntime::stop() {
     if (nodes_) co_await nodes_->stop();
     if (quorum_) co_await quorum_->stop();
+    if (earnings_) co_await earnings_->stop();
 }
 
 Task<Result<void>> DutyRuntime::check_required_history(SteadyTime deadline) {
@@ -107,7 +108,9 @@ void DutyRuntime::create_engine() {
     engine_ = std::make_unique<validator::Engine>(context_.executor, context_.clock, *nodes_, signer,
                                                   extension_.approver(*quorum_), options, std::move(hooks));
     context_.connections.engine = engine_.get();
-    if (earnings_) context_.background.spawn("earnings", earnings_->run());
+    if (!earnings_) return;
+    context_.background.spawn("earnings", earnings_->run());
+    context_.background.spawn("history of duties", earnings_->store_outcomes());
 }
 
 // What the engine tells the instance.
@@ -165,6 +168,10 @@ void DutyRuntime::add_earnings(validator::EngineHooks& hooks) {
     earnings_ = std::make_unique<Earnings>(std::move(deps), context_.settings.data_dir + "/earnings.sqlite",
                                            std::chrono::days{static_cast<int>(context_.settings.history)});
     hooks.on_votes = [this](const validator::EpochParticipation& votes) { earnings_->on_participation(votes); };
+    hooks.on_outcome = [this, others = std::move(hooks.on_outcome)](const duties::DutyOutcome& outcome) {
+        if (others) others(outcome);
+        earnings_->on_outcome(outcome);
+    };
 }
 
 }  // namespace holdfast::instance

@@ -4,6 +4,7 @@
 
 #include <gmock/gmock.h>
 
+#include <filesystem>
 #include <fstream>
 
 #include "shared/storage/sqlite.hpp"
@@ -25,7 +26,9 @@ protected:
         ASSERT_TRUE(target.add_attestations(Epoch{epoch}, two_validators(epoch)));
         ASSERT_TRUE(target.add_blocks(Epoch{epoch}, {{}, {}, true}));
     }
-    Period read(std::uint64_t last, std::uint64_t count) const { return file.period(Epoch{last}, count, true).value().value(); }
+    Period read(std::uint64_t last, std::uint64_t count) const {
+        return file.period({Epoch{last}, count, true}).value().value();
+    }
     void execute(const std::string& sql) const {
         sqlite3* raw = nullptr;
         sqlite3_open(path.c_str(), &raw);
@@ -33,6 +36,16 @@ protected:
         ASSERT_TRUE(storage::execute(raw, sql.c_str()));
     }
 
+    static duties::DutyOutcome missed(std::uint64_t slot, duties::DutyKind kind, std::vector<ValidatorIndex> validators,
+                                      duties::MissedReason reason = duties::MissedReason::kNoQuorum) {
+        return {Slot{slot}, kind, duties::DutyResult::kMissed, std::move(validators), reason, "p2 is down"};
+    }
+    Period duties_of(std::uint64_t first, std::uint64_t last, std::uint64_t newest) const {
+        return file.period({Epoch{newest}, 0, true, true, Epoch{first}, Epoch{last}}).value().value();
+    }
+
+    static constexpr ValidatorIndex kOne{1};
+    static constexpr ValidatorIndex kTwo{2};
     protector::TemporaryDirectory directory;
     std::string path = directory / "earnings.sqlite";
     EarningsFile file{path, Root{}, 1000};
@@ -40,9 +53,9 @@ protected:
 };
 
 TEST_F(EarningsFileTest, APeriodBeginsWithTheRecording) {
-    EXPECT_FALSE(file.period(Epoch{9}, 225, true).value());
+    EXPECT_FALSE(file.period({Epoch{9}, 225, true}).value());
     ASSERT_TRUE(file.add_keys(Epoch{10}, keys));
-    EXPECT_FALSE(file.period(Epoch{9}, 225, true).value());
+    EXPECT_FALSE(file.period({Epoch{9}, 225, true}).value());
     record(file, 10);
     record(file, 10);
     const Period period = read(12, 225);
@@ -104,6 +117,107 @@ TEST_F(EarningsFileTest, OldDaysAreDeleted) {
     EXPECT_EQ(period.first, Epoch{225});
     EXPECT_EQ(period.records.size(), 2U);
     EXPECT_EQ(period.validators.at(0).due, 2U);
+    EXPECT_EQ(file.of_validator(kTwo, Epoch{460}).value().misses.size(), 2U);
+}
+
+TEST_F(EarningsFileTest, AMissKeepsItsFirstReason_AndIsListedOnce) {
+    using duties::DutyKind;
+    ASSERT_TRUE(file.add_keys(Epoch{10}, keys));
+    ASSERT_TRUE(file.add_outcomes({missed(325, DutyKind::kAttestation, {kTwo})}));
+    ASSERT_TRUE(file.add_outcomes({missed(325, DutyKind::kAttestation, {kTwo}, duties::MissedReason::kTooLate)}));
+    for (const std::uint64_t epoch : {10U, 11U, 12U}) record(file, epoch);
+    ASSERT_TRUE(file.add_outcomes({missed(390, DutyKind::kAttestation, {kTwo})})) << "after the rewards";
+    const DutyMiss first{Epoch{10}, Slot{325}, "attestation", "no_quorum", "p2 is down", {kTwo}};
+    const DutyMiss unexplained{Epoch{11}, std::nullopt, "attestation", "", "", {kTwo}};
+    const DutyMiss last{Epoch{12}, Slot{390}, "attestation", "no_quorum", "p2 is down", {kTwo}};
+    EXPECT_THAT(duties_of(10, 12, 12).misses, testing::ElementsAre(first, unexplained, last));
+    EXPECT_THAT(file.of_validator(kTwo, Epoch{12}).value().misses, testing::ElementsAre(last, unexplained, first));
+    EXPECT_THAT(file.of_validator(kOne, Epoch{12}).value().misses, testing::IsEmpty());
+}
+
+TEST_F(EarningsFileTest, AnIncludedAttestationWithoutARewardIsNotMissed) {
+    ASSERT_TRUE(file.add_keys(Epoch{10}, keys));
+    ASSERT_TRUE(file.add_attestations(Epoch{10}, two_validators(10), {kTwo}));
+    record(file, 11);
+    for (const std::uint64_t last : {10U, 11U}) EXPECT_EQ(duties_of(10, last, 11).validators.at(1).included, 1U) << last;
+    EXPECT_EQ(read(11, 2).records.at(0).attestations->included, 2U);
+    EXPECT_THAT(duties_of(10, 10, 11).misses, testing::IsEmpty());
+    EXPECT_TRUE(file.of_validator(kTwo, Epoch{11}).value().attestations.at(1).included());
+}
+
+TEST_F(EarningsFileTest, AProposalFollowsTheRecord_AndKeepsItsPayment) {
+    using duties::DutyKind;
+    ASSERT_TRUE(file.add_keys(Epoch{10}, keys));
+    const beacon::Wei value = beacon::Wei{700'000'000'000} * 1'000'000'000 + 5;
+    const auto payee = numbered<Address>(7);
+    const auto done = [&](std::uint64_t slot) {
+        return duties::DutyOutcome{Slot{slot}, DutyKind::kProposal, duties::DutyResult::kDone, {kOne}, {}, "", {value, payee}};
+    };
+    ASSERT_TRUE(file.add_outcomes(
+        {done(320), missed(321, DutyKind::kEnvelope, {kOne}), done(321), missed(322, DutyKind::kProposal, {kOne})}));
+    ASSERT_TRUE(file.add_blocks(Epoch{10}, {{{Slot{320}, kOne, true, 5000}, {Slot{321}, kOne, true, 4000}}, {}, true}));
+    const Period period = duties_of(10, 10, 10);
+    EXPECT_THAT(period.proposals, testing::ElementsAre(ProposalResult{Slot{320}, kOne, true, 5000, false, value, payee},
+                                                       ProposalResult{Slot{321}, kOne, true, 4000, true, value, payee},
+                                                       ProposalResult{Slot{322}, kOne, false}));
+    EXPECT_EQ(period.validators.at(0), (ValidatorTotals{kOne, 0, 0, 3, 2, {0, 9000, 0, 0}, 1}));
+    EXPECT_EQ(file.of_validator(kOne, Epoch{5000}).value().misses.size(), 2U) << "however old they are";
+}
+
+TEST_F(EarningsFileTest, ARewardRemovesAMissThatWasJudgedTooEarly) {
+    using duties::DutyKind;
+    ASSERT_TRUE(file.add_keys(Epoch{10}, keys));
+    ASSERT_TRUE(
+        file.add_outcomes({missed(325, DutyKind::kAttestation, {kOne, kTwo}), missed(326, DutyKind::kProposal, {kOne})}));
+    ASSERT_TRUE(file.add_attestations(Epoch{10}, two_validators(10)));
+    ASSERT_TRUE(file.add_blocks(Epoch{10}, {{{Slot{326}, kOne, true, 5000}}, {}, true}));
+    const Period period = duties_of(10, 10, 10);
+    EXPECT_THAT(period.misses,
+                testing::ElementsAre(DutyMiss{Epoch{10}, Slot{325}, "attestation", "no_quorum", "p2 is down", {kTwo}}));
+    EXPECT_EQ(period.validators.at(0).proposed, 1U);
+}
+
+TEST_F(EarningsFileTest, AnOutageTakesAboutTwoBytesForEachMiss) {
+    ASSERT_TRUE(file.add_keys(Epoch{10}, keys));
+    const std::uintmax_t empty = std::filesystem::file_size(path);
+    std::vector<duties::DutyOutcome> outcomes;
+    for (std::uint64_t slot = 0; slot < 32; ++slot) outcomes.push_back(missed(320 + slot, duties::DutyKind::kAttestation, {}));
+    for (std::uint64_t i = 0; i < 100'000; ++i) outcomes[i % 32].validators.push_back(ValidatorIndex{20 * i});
+    ASSERT_TRUE(file.add_outcomes(outcomes));
+    EXPECT_LT(std::filesystem::file_size(path) - empty, 300'000U);
+    EXPECT_EQ(duties_of(10, 10, 10).misses.at(31).validators, outcomes[31].validators);
+}
+
+// As on mainnet, genesis is at 12:00:23 UTC: the second date has the epochs 113 to 337.
+TEST_F(EarningsFileTest, AnOldDateIsExact_AndOtherRangesSayWhatTheyAdd) {
+    file = EarningsFile{path, Root{}, 1000, {WallTime{std::chrono::seconds{1'606'824'023}}}};
+    ASSERT_TRUE(file.add_keys(Epoch{100}, keys));
+    for (const std::uint64_t epoch : {112U, 113U, 224U, 225U, 337U, 338U, 900U}) record(file, epoch);
+    EXPECT_EQ(duties_of(113, 337, 900).validators.at(0).due, 4U);
+    EXPECT_THAT(duties_of(113, 337, 900).added, testing::IsEmpty());
+    const Period part = duties_of(200, 300, 900);
+    EXPECT_EQ(part.validators.at(0).due, 4U);
+    EXPECT_EQ(part.misses.size(), 4U);
+    EXPECT_THAT(part.added, testing::ElementsAre(EpochRange{Epoch{113}, Epoch{199}}, EpochRange{Epoch{301}, Epoch{337}}));
+}
+
+// tests/upgrade opens a file of version 1 that a release wrote.
+TEST_F(EarningsFileTest, Version1IsMigrated_AndItsDaysKeepTheirEpochs) {
+    ASSERT_TRUE(file.add_keys(Epoch{230}, keys));
+    execute(
+        "DROP TABLE days; DROP TABLE payments; DROP TABLE duty_misses; ALTER TABLE loaded_keys DROP COLUMN validator;"
+        "ALTER TABLE proposals DROP COLUMN recorded; ALTER TABLE proposals DROP COLUMN payload_missed; PRAGMA user_version = 1;"
+        "INSERT INTO attestation_epochs VALUES (230,1,1,1,1,1,0,100,25,50,25), (340,1,0,0,0,0,0,-70,25,50,25);"
+        "INSERT INTO validator_days VALUES (1,1,5,2,1,30,170); INSERT INTO proposals VALUES (230,7360,1,1,5000)");
+    file = EarningsFile{path, Root{}, 1000, {WallTime{std::chrono::seconds{1'606'824'023}}}};
+    for (const std::uint64_t epoch : {339U, 341U, 900U}) record(file, epoch);
+    const Period old = duties_of(230, 337, 900);
+    EXPECT_EQ(old.validators.at(0), (ValidatorTotals{kOne, 3, 2, 1, 1, {130, 5000, 0, 170}})) << "with the backfilled epoch";
+    EXPECT_THAT(old.added, testing::ElementsAre(EpochRange{Epoch{338}, Epoch{340}}));
+    EXPECT_EQ(duties_of(341, 562, 900).validators.at(0).due, 1U);
+    const IncomeSummary all = file.of_validator(kOne, Epoch{900}).value().all.value();
+    EXPECT_EQ(all.first, Epoch{230});
+    EXPECT_EQ(all.income, (Income{330, 5000, 0, 170}));
 }
 
 // tests/upgrade opens a file that release 46d078f wrote.
@@ -114,7 +228,7 @@ TEST_F(EarningsFileTest, Version0IsMigrated_AndLaterEpochsAreBackfilled) {
         " all_included, all_distance_sum, all_source, all_target, all_head);"
         "INSERT INTO epochs VALUES (7, 9000, 6, 5, 4, 3, 2, 1, 60, 50, 40, 30, 20, 10)");
     const EpochRecord old{Epoch{7}, {6, 5, 4, 3, 2, 1}, {60, 50, 40, 30, 20, 10}, 9000};
-    EXPECT_THAT(file.period(std::nullopt, 225, true).value()->records, testing::ElementsAre(old));
+    EXPECT_THAT(file.period({std::nullopt, 225, true}).value()->records, testing::ElementsAre(old));
     const Recording recording = file.add_keys(Epoch{20}, keys).value();
     EXPECT_EQ(recording.first, Epoch{8});
     EXPECT_EQ(recording.keys.at(keys[0]), Epoch{8});
@@ -127,10 +241,10 @@ TEST_F(EarningsFileTest, FilesThatAreNotOursAreRefused) {
     record(file, 1);
     EXPECT_THAT(EarningsFile(path, numbered<Root>(1), 10).add_keys(Epoch{}, keys).error().message,
                 testing::HasSubstr("belongs to another chain"));
-    execute("PRAGMA user_version = 2");
+    execute("PRAGMA user_version = 3");
     EXPECT_THAT(file.add_keys(Epoch{}, keys).error().message, testing::HasSubstr("newer release"));
     std::ofstream{path} << std::string(4096, 'x');
-    EXPECT_THAT(file.period(Epoch{1}, 1, false).error().message, testing::HasSubstr(path));
+    EXPECT_THAT(file.period({Epoch{1}, 1, false}).error().message, testing::HasSubstr(path));
 }
 
 }  // namespace

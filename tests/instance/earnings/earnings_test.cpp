@@ -4,6 +4,8 @@
 
 #include <gmock/gmock.h>
 
+#include "shared/base/json_tree.hpp"
+#include "shared/base/time_text.hpp"
 #include "tests/protector/temporary_directory.hpp"
 #include "tests/shared/validator/chain_blocks.hpp"
 #include "tests/shared/validator/safety_fixture.hpp"
@@ -142,19 +144,24 @@ protected:
                                               std::chrono::hours{24});
         recording = std::make_unique<TaskGroup>(io.get_executor());
         recording->spawn("earnings", earnings->run());
+        recording->spawn("outcomes", earnings->store_outcomes());
     }
     void stop() {
         if (recording) recording->cancel();
         time.advance(std::chrono::milliseconds{1});
+        if (earnings) group.spawn("stop", earnings->stop());
+        time.advance(std::chrono::milliseconds{1});
     }
-    static Task<void> ask(Earnings& target, std::string query, net::HttpResponse& response) {
+    static Task<void> ask(Earnings& target, std::string query, std::string body, net::HttpResponse& response) {
         net::ServerRequest request;
+        request.message.method = body.empty() ? "GET" : "POST";
+        request.message.body = std::move(body);
         request.query = std::move(query);
         response = co_await target.answer(std::move(request));
     }
-    net::HttpResponse report(const std::string& query) {
+    net::HttpResponse report(const std::string& query, const std::string& body = "") {
         net::HttpResponse response;
-        group.spawn("report", ask(*earnings, query, response));
+        group.spawn("report", ask(*earnings, query, body, response));
         time.advance(std::chrono::milliseconds{1});
         return response;
     }
@@ -203,6 +210,64 @@ TEST_F(EarningsTest, DowntimeIsFilledInAsFarAsAnyNodeHasStates) {
     EXPECT_EQ(day.gaps, 3U);
     EXPECT_EQ(day.income.attestations, 9 * kEpochReward + 2L * 5400) << "the new key counts from epoch 20";
     EXPECT_THAT(report("").body, HasSubstr("Gap: epochs 11 to 13."));
+}
+
+TEST_F(EarningsTest, AReportOfSomeValidatorsHasReasonsAndPaymentsAfterARestart) {
+    using duties::DutyKind;
+    using duties::DutyResult;
+    start();
+    go_to_epoch(12);
+    const std::vector<ValidatorIndex> one{ValidatorIndex{1}};
+    earnings->on_outcome({Slot{89}, DutyKind::kProposal, DutyResult::kDone, one, {}, "", {41'000'000'000'000'000, Address{}}});
+    earnings->on_outcome({Slot{93}, DutyKind::kProposal, DutyResult::kMissed, one, duties::MissedReason::kNoBlock});
+    go_to_epoch(14);
+    earnings->on_outcome(
+        {Slot{90}, DutyKind::kAttestation, DutyResult::kMissed, {ValidatorIndex{3}}, duties::MissedReason::kNoQuorum, "p2"});
+    stop();
+    load_keys(3);
+    start();
+    go_to_epoch(15);
+
+    const std::string query = "first_epoch=9&last_epoch=11&validators=1,1," + to_hex(validator::key_of(3));
+    const Json::Value json = parse_json(report("form=json&" + query).body).value();
+    EXPECT_EQ(json["exact"], false);
+    ASSERT_EQ(json["unknown"].size(), 1U);
+    EXPECT_EQ(json["unknown"][0]["cause"], "not_recorded");
+    EXPECT_EQ(json["unknown"][0]["last_epoch"], "9");
+    EXPECT_EQ(json["totals"]["attestations"], 4);
+    EXPECT_EQ(json["totals"]["attestations_included"], 2);
+    EXPECT_EQ(json["totals"]["income_gwei"], std::to_string(2 * (5400 - 4000) + 500'000));
+    EXPECT_EQ(json["totals"]["block_value_wei"], "41000000000000000");
+    EXPECT_EQ(json["validators"][1]["pubkey"], to_hex(validator::key_of(3))) << "although the key was removed";
+    std::vector<std::string> misses;
+    for (const Json::Value& miss : json["misses"])
+        misses.push_back(miss["epoch"].asString() + " " + miss["validators"][0].asString() + " " + miss["reason"].asString());
+    EXPECT_THAT(misses, testing::ElementsAre("10 3 ", "11 3 no_quorum", "11 1 no_block"));
+    EXPECT_EQ(json["misses_not_listed"], 0);
+    EXPECT_EQ(json["blocks"][0]["payee"], to_hex(Address{}));
+    EXPECT_EQ(json["blocks"][1]["proposed"], false);
+    EXPECT_THAT(report(query).body,
+                testing::AllOf(HasSubstr("2 of 4 attestations included"), HasSubstr("0.041000 ETH, paid to"),
+                               HasSubstr("Not recorded, or no longer kept: epoch 9")));
+    EXPECT_EQ(report("form=json", R"({"validators":["2"]})").body, report("form=json&validators=2").body);
+    EXPECT_EQ(net::find_header(report("form=csv&" + query).headers, "content-disposition"),
+              "attachment; filename=\"earnings-by-validator-10-11.csv\"");
+    for (const std::string& unknown : {std::string{"77"}, to_hex(validator::key_of(77))}) {
+        const net::HttpResponse response = report("validators=1," + unknown);
+        EXPECT_EQ(response.status, 400);
+        EXPECT_THAT(response.body, HasSubstr("does not contain " + unknown));
+    }
+}
+
+TEST_F(EarningsTest, DatesSelectTheEpochsThatBeginOnThem) {
+    start();
+    go_to_epoch(14);
+    const std::string today = time_text(clock.now()).substr(0, 10);
+    const Json::Value json = parse_json(report("form=json&from=" + today + "&to=" + today).body).value();
+    EXPECT_EQ(json["period"]["first_epoch"], "10");
+    EXPECT_EQ(json["unknown"][1]["cause"], "not_complete");
+    EXPECT_THAT(json["unknown"][1]["until"].asString(), HasSubstr("T00:0"));
+    EXPECT_THAT(report("from=2100-01-01").body, HasSubstr("Nothing is recorded for this period"));
 }
 
 class EarningsWithNimbusTest : public EarningsTest {
@@ -254,10 +319,31 @@ TEST_F(EarningsTest, ADatabaseThatCannotBeOpenedIsNamed) {
 
 TEST_F(EarningsTest, InvalidQueriesAreRejected) {
     start();
-    for (const char* query :
-         {"epochs=0", "epochs=100001", "epochs=all", "form=pdf", "width=1", "by=day", "form=svg&by=validator"}) {
+    for (const char* query : {"epochs=0",
+                              "epochs=100001",
+                              "epochs=all",
+                              "form=pdf",
+                              "width=1",
+                              "by=day",
+                              "form=svg&by=validator",
+                              "days=0",
+                              "from=2027-02-30",
+                              "from=yesterday",
+                              "to=2100-01-01",
+                              "from=2100-01-02&to=2100-01-01",
+                              "from=1971-01-01&to=1971-01-02",
+                              "from=2100-01-01&epochs=5",
+                              "first_epoch=5&last_epoch=4",
+                              "first_epoch=99999999999999",
+                              "validators=",
+                              "validators=%zz",
+                              "validators=1,,2",
+                              "validators=0xab",
+                              "form=page&validators=1"}) {
         EXPECT_EQ(report(query).status, 400) << query;
     }
+    for (const char* body : {"x", "{}", R"({"validators":[]})", R"({"validator":["1"]})", R"({"validators":["a"]})"})
+        EXPECT_EQ(report("", body).status, 400) << body;
 }
 
 }  // namespace

@@ -25,10 +25,8 @@ EpochRecord epoch_with(std::uint64_t epoch, std::uint64_t absent = 0) {
 }
 
 Report report_of(std::uint64_t first, std::uint64_t last, std::vector<EpochRecord> records) {
-    const auto start = [](Epoch epoch) {
-        return WallTime{std::chrono::seconds{1'800'000'000 + 384 * static_cast<long>(epoch.value)}};
-    };
-    return {Period{Epoch{first}, Epoch{last}, std::move(records), {}, Epoch{first}}, start};
+    return {Period{Epoch{first}, Epoch{last}, std::move(records), {}, Epoch{first}},
+            {WallTime{std::chrono::seconds{1'800'000'000}}}};
 }
 
 TEST(EarningsReport, ShowsIncomeBySource) {
@@ -100,6 +98,23 @@ TEST(EarningsReport, OfManyValidatorsThoseThatMissedMostAreListed) {
     EXPECT_THAT(report_text(report, true), HasSubstr("  9999 "));
     EXPECT_THAT(report_page(report).html, HasSubstr("<a href=\"validators/9000\">9000</a>"));
     EXPECT_THAT(validators_csv(report), HasSubstr("\n9000,7,7,1,1,14000,54000,54000,0,0,0,0,0\n"));
+}
+
+TEST(EarningsReport, LinksCoverTheEpochsOfThePage) {
+    const std::string html = report_page(report_of(7, 8, {epoch_with(7), epoch_with(8)})).html;
+    for (const std::string form : {"csv", "json", "svg"})
+        EXPECT_THAT(html, HasSubstr("earnings?form=" + form + "&amp;first_epoch=7&amp;last_epoch=8"));
+    EXPECT_THAT(html, HasSubstr("days=7\">Last 7 days"));
+}
+
+TEST(EarningsReport, MissesOfWhichOnlyCountsAreStoredAreNotHidden) {
+    Report report = report_of(7, 7, {epoch_with(7)});
+    report.period->validators.push_back({ValidatorIndex{1}, 9, 4, 1, 0});
+    report.period->miss_counts[{"attestation", "no_quorum"}] = 2;
+    EXPECT_THAT(report_text(report), HasSubstr("2  attestation: too few protectors approved in time"));
+    EXPECT_THAT(report_text(report), HasSubstr("3  attestation: no reason was recorded"));
+    EXPECT_THAT(report_page(report).html, HasSubstr("too few protectors approved in time"));
+    EXPECT_THAT(report_json(report), HasSubstr("\"misses_not_listed\":6"));
 }
 
 TEST(EarningsReport, ALongPeriodIsDrawnInFewPoints) {
