@@ -46,6 +46,8 @@ inline constexpr Route kStatusPage{"GET, HEAD, OPTIONS", "/", Access::kPublic, k
 inline constexpr Route kValidatorList{"GET, HEAD", "/validators", Access::kPublic, kSmall, Pace::kWaiting};
 inline constexpr Route kValidatorPage{"GET, HEAD", "/validators/*", Access::kPublic, kSmall, Pace::kWaiting};
 inline constexpr Route kEarnings{"GET", "/earnings", Access::kPublic, kSmall, Pace::kWaiting};
+inline constexpr Route kReport{"GET", "/v1/report", Access::kPublic, kSmall, Pace::kWaiting};
+inline constexpr Route kReportOfMany{"POST", "/v1/report", Access::kControl, 16 * kMiB, Pace::kWaiting};
 inline constexpr Route kPresence{"GET", "/v1/presence", Access::kPublic, kSmall};
 inline constexpr Route kAggregators{"GET", "/v1/aggregators", Access::kPublic, kSmall};
 inline constexpr Route kRegistry{"GET", "/v1/validators", Access::kPublic, kSmall};

@@ -12,14 +12,13 @@ namespace holdfast::instance {
 
 namespace {
 
-OtherDuty find_other_duty(const Parts& parts) {
+OtherDuty find_other_duty(const Parts& parts, const healthcheck::StatusDocument& status) {
     if (parts.role.on_duty()) return OtherDuty::kNone;
-    const healthcheck::StatusDocument status = make_status(parts);
     if (status.verdict.signing) return OtherDuty::kSigning;
     return status.other && status.other->on_duty ? OtherDuty::kOnDuty : OtherDuty::kNone;
 }
 
-std::optional<ViewContext> make_view_context(const Parts& parts) {
+std::optional<ViewContext> make_view_context(const Parts& parts, const healthcheck::StatusDocument& status) {
     std::optional<healthcheck::StakeSummary> stake = make_stake(parts);
     if (!stake || parts.engine->duties() == nullptr) return std::nullopt;
     const ethereum::ChainSpec spec = parts.nodes->spec();
@@ -31,10 +30,21 @@ std::optional<ViewContext> make_view_context(const Parts& parts) {
                        .slot_duration = spec.slot_duration(),
                        .slots_per_epoch = spec.slots_per_epoch(),
                        .stake = std::move(*stake),
-                       .suspended = parts.engine->validators().held_back(),
                        .has_earnings = parts.settings.history > 0,
                        .deposit_rules = beacon::DepositRules::of(spec, epoch),
-                       .other = find_other_duty(parts)};
+                       .other = find_other_duty(parts, status),
+                       .outage = find_outage(status)};
+}
+
+// The request goes straight to one node, so that its failure does not count against that node.
+Task<std::vector<beacon::Validator>> look_up_validators(beacon::BeaconNodes& nodes, Clock& clock, std::vector<PublicKey> keys) {
+    const std::vector<beacon::NodeState> states = nodes.states();
+    const auto usable = std::ranges::find(states, beacon::Fitness::kFit, &beacon::NodeState::fitness);
+    if (usable == states.end()) co_return std::vector<beacon::Validator>{};
+    const SteadyTime deadline = clock.steady() + std::chrono::seconds{3};
+    Result<std::vector<beacon::Validator>> found = co_await nodes.node(usable->index).validators(std::move(keys), deadline);
+    if (!found) co_return std::vector<beacon::Validator>{};
+    co_return std::move(found).value();
 }
 
 }  // namespace
@@ -45,18 +55,22 @@ std::optional<healthcheck::RecentIncome> recent_income(const IncomeSource* incom
     return healthcheck::RecentIncome{day->income.total(), day->epochs(), day->gaps};
 }
 
-ValidatorPages::Sources stake_sources(const duties::ValidatorRegistry& registry, std::function<Parts()> parts,
-                                      const std::function<const validator::Engine*()>& engine,
-                                      std::function<IncomeSource*()> income, QueueCache& queues) {
+ValidatorPages::Sources stake_sources(const StakeDependencies& deps) {
     ValidatorPages::Sources sources;
-    sources.context = [parts] { return make_view_context(parts()); };
-    sources.build = [&registry, engine, parts = std::move(parts)](Epoch epoch, ValidatorPages::Pause pause) {
-        return build_validator_list(*engine(), registry, parts().nodes->spec(), epoch, std::move(pause));
+    sources.context = [deps] {
+        const healthcheck::StatusDocument status = deps.status();
+        return make_view_context(deps.parts(), status);
     };
-    sources.settings = [&registry](const PublicKey& key) { return registry.find(key); };
-    sources.income = std::move(income);
-    sources.urgent = [engine] { return engine() != nullptr && engine()->in_haste(); };
-    sources.queues = [&queues](QueueRequest request) { return queues.get(std::move(request)); };
+    sources.build = [deps](Epoch epoch, ValidatorPages::Pause pause) {
+        return build_validator_rows(*deps.engine(), deps.registry, deps.nodes()->spec(), epoch, std::move(pause));
+    };
+    sources.settings = [deps](const PublicKey& key) { return deps.registry.find(key); };
+    sources.income = deps.income;
+    sources.urgent = [deps] { return deps.engine() != nullptr && deps.engine()->in_haste(); };
+    sources.queues = [deps](QueueRequest request) { return deps.queues.get(std::move(request)); };
+    sources.look_up = [deps](std::vector<PublicKey> keys) {
+        return look_up_validators(*deps.nodes(), deps.clock, std::move(keys));
+    };
     return sources;
 }
 

@@ -14,11 +14,18 @@ namespace holdfast::instance {
 // `income` may be null.
 [[nodiscard]] std::optional<healthcheck::RecentIncome> recent_income(const IncomeSource* income);
 
-// `engine` returns null before the engine exists, and `income` if nothing is recorded. `registry` and `queues` must outlive the
-// sources.
-[[nodiscard]] ValidatorPages::Sources stake_sources(const duties::ValidatorRegistry& registry, std::function<Parts()> parts,
-                                                    const std::function<const validator::Engine*()>& engine,
-                                                    std::function<IncomeSource*()> income, QueueCache& queues);
+struct StakeDependencies {
+    const duties::ValidatorRegistry& registry;
+    Clock& clock;
+    QueueCache& queues;
+    std::function<Parts()> parts;
+    std::function<healthcheck::StatusDocument()> status;  // with its problems and verdict
+    std::function<const validator::Engine*()> engine;     // null before it exists
+    std::function<beacon::BeaconNodes*()> nodes;          // not null once the engine exists
+    std::function<IncomeSource*()> income;                // null if nothing is recorded
+};
+// The references must outlive the sources.
+[[nodiscard]] ValidatorPages::Sources stake_sources(const StakeDependencies& deps);
 
 // The engine must have started. `urls`: ConfiguredNodes::urls().
 [[nodiscard]] QueueCache::Chain queue_sources(const Parts& parts, NodeClients& clients, const std::vector<std::string>& urls);

@@ -24,9 +24,9 @@ ReadingRoutes::ReadingRoutes(Context& context, KeyRuntime& keys, DutyRuntime& du
       queues_{context.clock, queue_tasks_,
               [this] { return queue_sources(monitoring_.parts(), context_.node_clients, duties_.configured_nodes().urls()); }},
       validator_pages_{context.clock,
-                       stake_sources(
-                           context.registry, [this] { return monitoring_.parts(); },
-                           [this] { return context_.connections.engine; }, [this] { return duties_.earnings(); }, queues_)} {}
+                       stake_sources({context.registry, context.clock, queues_, [this] { return monitoring_.parts(); },
+                                      [this] { return monitoring_.status(); }, [this] { return context_.connections.engine; },
+                                      [this] { return context_.connections.nodes; }, [this] { return duties_.earnings(); }})} {}
 
 void ReadingRoutes::add_to(healthcheck::Router& router) {
     namespace route = healthcheck::route;
@@ -36,7 +36,9 @@ void ReadingRoutes::add_to(healthcheck::Router& router) {
         router.add(one, [this](net::ServerRequest& request) { return show_validators(std::move(request)); });
     }
     if (context_.settings.history > 0) {
-        router.add(route::kEarnings, [this](net::ServerRequest& request) { return report_earnings(std::move(request)); });
+        for (const healthcheck::Route& one : {route::kEarnings, route::kReport, route::kReportOfMany}) {
+            router.add(one, [this](net::ServerRequest& request) { return report_earnings(std::move(request)); });
+        }
     }
     serve_presence(router, [this](net::StreamWriter& writer) { return presence_.hold(writer); });
     serve_aggregators(router, [this](Epoch epoch) -> std::optional<std::string> {
@@ -77,14 +79,26 @@ std::optional<page::QuietPeriod> ReadingRoutes::quiet_period(WallTime when) cons
     return between_attestations(*engine->slots(), when);
 }
 
+page::PageFrame ReadingRoutes::page_frame(page::Section section, const std::string& path) const {
+    const Settings& settings = context_.settings;
+    return {settings.instance, "holdfast-" + std::string{to_string(settings.part)}, section, settings.history > 0,
+            path.rfind('/') > 0 ? "../" : ""};
+}
+
 Task<net::Reply> ReadingRoutes::show_validators(net::ServerRequest request) {
+    const bool is_page = request.parameter("form").value_or("page") == "page";
+    const page::PageFrame frame = page_frame(page::Section::kValidators, request.path);
     net::HttpResponse response = co_await validator_pages_.answer(std::move(request));
+    if (is_page) response = page::with_error_page(std::move(response), frame);
     co_return response;
 }
 
 Task<net::Reply> ReadingRoutes::report_earnings(net::ServerRequest request) {
-    if (duties_.earnings() == nullptr) co_return net::make_error(503, "starting: " + context_.step);
-    net::HttpResponse response = co_await duties_.earnings()->answer(std::move(request));
+    const bool is_page = request.parameter("form") == "page";
+    const page::PageFrame frame = page_frame(page::Section::kEarnings, request.path);
+    net::HttpResponse response = net::make_error(503, "starting: " + context_.step);
+    if (duties_.earnings() != nullptr) response = co_await duties_.earnings()->answer(std::move(request));
+    if (is_page) response = page::with_error_page(std::move(response), frame);
     co_return response;
 }
 

@@ -6,6 +6,7 @@
 #include "instance/program/monitoring_runtime.hpp"
 #include "instance/validators/queue_cache.hpp"
 #include "instance/validators/validator_pages.hpp"
+#include "shared/page/error_page.hpp"
 #include "shared/page/shared_page.hpp"
 
 namespace holdfast::instance {
@@ -35,6 +36,7 @@ private:
 
     [[nodiscard]] healthcheck::DocumentSources document_sources();
     [[nodiscard]] std::optional<page::QuietPeriod> quiet_period(WallTime when) const;
+    [[nodiscard]] page::PageFrame page_frame(page::Section section, const std::string& path) const;
     Task<net::Reply> show_validators(net::ServerRequest request);
     Task<net::Reply> report_earnings(net::ServerRequest request);
 };

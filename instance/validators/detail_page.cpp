@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "healthcheck/page/stake_section.hpp"
+#include "instance/validators/duty_history.hpp"
 #include "instance/validators/life_stage.hpp"
 #include "instance/validators/views.hpp"
-#include "shared/base/time_text.hpp"
 #include "shared/page/components.hpp"
 #include "shared/page/number_text.hpp"
 
@@ -15,45 +15,13 @@ namespace holdfast::instance {
 
 namespace {
 
+using duties::DutyResult;
 using healthcheck::income_text;
 using page::Html;
 
 constexpr std::size_t kNewestShown = 8;
 constexpr std::string_view kIncomeScope =
     "Income is consensus-layer rewards minus penalties. Transaction fees and MEV go to the fee recipient and are not included.";
-
-// An attestation or a proposal.
-struct HistoryLine {
-    std::string number;  // the epoch or slot
-    std::string time;
-    std::string result;
-    std::string reward;
-    std::string_view style;  // "done", "part" or "missed"
-};
-
-std::string start_text(std::optional<WallTime> start, const ViewContext& context) {
-    return start ? clock_text(*start, context.now) : "";
-}
-
-HistoryLine attestation_line(const AttestationResult& result, const ViewContext& context) {
-    HistoryLine line{to_string(result.epoch), start_text(context.start_of(result.epoch), context), "correct",
-                     income_text(result.reward, context.stake.currency), "done"};
-    if (!result.source && !result.target) {
-        line.result = "missed";
-        line.style = "missed";
-    } else if (!result.source || !result.target || !result.head.value_or(true)) {
-        line.result = !result.source ? "included late" : !result.target ? "wrong target" : "late or wrong head";
-        line.style = "part";
-    }
-    return line;
-}
-
-HistoryLine proposal_line(const ProposalResult& result, const ViewContext& context) {
-    const std::string unknown_reward = result.proposed ? "not known" : "none";
-    return {to_string(result.slot), start_text(context.start_of(result.slot), context), result.proposed ? "proposed" : "missed",
-            result.reward ? income_text(*result.reward, context.stake.currency) : unknown_reward,
-            result.proposed ? "done" : "missed"};
-}
 
 struct HistoryTable {
     std::string_view title;
@@ -62,28 +30,65 @@ struct HistoryTable {
     std::vector<HistoryLine> lines{};
 };
 
-std::size_t count_with_style(const HistoryTable& table, std::string_view style) {
-    return static_cast<std::size_t>(std::ranges::count(table.lines, style, &HistoryLine::style));
+std::string count_lines(const HistoryTable& table, DutyResult result) {
+    return std::to_string(std::ranges::count(table.lines, result, &HistoryLine::result));
 }
 
-HistoryTable attestation_table(const ValidatorIncome& history, const ViewContext& context) {
-    HistoryTable table{"Attestations", "Epoch", "None recorded yet. An epoch appears here two epochs after its start."};
-    for (const AttestationResult& result : history.attestations) table.lines.push_back(attestation_line(result, context));
+// "2 missed, 1 pending."
+std::string counts_from_missed(const HistoryTable& table) {
+    std::string text = count_lines(table, DutyResult::kMissed) + " missed";
+    for (const DutyResult result : {DutyResult::kUnknown, DutyResult::kPending}) {
+        if (const std::string count = count_lines(table, result); count != "0")
+            text.append(", ").append(count).append(" ").append(result_name(result));
+    }
+    return text + ".";
+}
+
+HistoryTable attestation_table(const ValidatorDetail& detail, const ViewContext& context) {
+    HistoryTable table{"Attestations", "Epoch", "None recorded yet.", attestation_lines(detail, context)};
     if (table.lines.empty()) return table;
     table.summary = "In the last " + page::count_text(table.lines.size(), "recorded epoch") + ": " +
-                    std::to_string(count_with_style(table, "done")) + " correct, " +
-                    std::to_string(count_with_style(table, "part")) + " partly correct, " +
-                    std::to_string(count_with_style(table, "missed")) + " missed.";
+                    count_lines(table, DutyResult::kDone) + " correct, " + count_lines(table, DutyResult::kDonePoorly) +
+                    " partly correct, " + counts_from_missed(table);
     return table;
 }
 
-HistoryTable proposal_table(const ValidatorIncome& history, const ViewContext& context) {
-    HistoryTable table{"Proposals", "Slot", "None recorded. A proposal appears here in the following epoch."};
-    for (const ProposalResult& result : history.proposals) table.lines.push_back(proposal_line(result, context));
-    if (table.lines.empty()) return table;
-    table.summary = std::to_string(count_with_style(table, "done")) + " proposed, " +
-                    std::to_string(count_with_style(table, "missed")) + " missed.";
+HistoryTable proposal_table(const ValidatorDetail& detail, const ViewContext& context) {
+    HistoryTable table{"Proposals", "Slot", "None recorded.", proposal_lines(detail, context)};
+    if (!table.lines.empty()) table.summary = count_lines(table, DutyResult::kDone) + " proposed, " + counts_from_missed(table);
     return table;
+}
+
+// The misses of one duty for one reason.
+struct MissGroup {
+    DutyMiss last;
+    std::size_t count{0};
+
+    [[nodiscard]] std::string when() const {
+        return last.slot ? "slot " + to_string(*last.slot) : "epoch " + to_string(last.epoch);
+    }
+};
+
+// The most recent first.
+std::vector<MissGroup> miss_groups(const ValidatorDetail& detail, const ViewContext& context) {
+    std::vector<MissGroup> groups;
+    for (const DutyMiss& miss : missed_duties(detail, context)) {
+        const auto group = std::ranges::find_if(
+            groups, [&miss](const MissGroup& one) { return one.last.duty == miss.duty && one.last.reason == miss.reason; });
+        ++(group == groups.end() ? groups.emplace_back(MissGroup{miss}) : *group).count;
+    }
+    return groups;
+}
+
+std::string_view square_style(DutyResult result) {
+    switch (result) {
+        case DutyResult::kPending: return "waiting";
+        case DutyResult::kDone: return "done";
+        case DutyResult::kDonePoorly: return "part";
+        case DutyResult::kMissed: return "missed";
+        case DutyResult::kUnknown: break;
+    }
+    return "gone";
 }
 
 std::vector<ValidatorFact> income_facts(const ValidatorIncome& history, const page::Currency& currency) {
@@ -108,17 +113,20 @@ std::vector<ValidatorFact> income_facts(const ValidatorIncome& history, const pa
 
 void write_history_rows(Html& html, const HistoryTable& table, std::span<const HistoryLine> lines) {
     html.element("table", {{"class", "rows history"}}, [&] {
-        page::write_head(html, {table.unit, "Time (UTC)", "Result", "Reward"});
+        page::write_head(html, {table.unit, "Time (UTC)", "Result", "Reward", "Details"});
         html.element("tbody", {}, [&] {
             for (const HistoryLine& line : lines) {
                 html.element("tr", {}, [&] {
-                    html.element("th", {{"scope", "row"}}, line.number);
-                    html.element("td", {{"class", "number faint less"}}, line.time);
+                    html.element("th", {{"scope", "row"}, {"data-name", table.unit}}, std::to_string(line.number));
+                    html.element("td", {{"class", "number faint"}, {"data-name", "UTC"}}, line.time);
                     html.element("td", {}, [&] {
-                        if (line.style == "part") return html.element("span", {{"class", "mark notice"}}, line.result);
-                        page::write_mark(html, line.style == "done", line.result);
+                        if (line.result == DutyResult::kDone || line.result == DutyResult::kMissed)
+                            return page::write_mark(html, line.result == DutyResult::kDone, line.result_text);
+                        html.element("span", {{"class", line.result == DutyResult::kPending ? "faint" : "mark notice"}},
+                                     line.result_text);
                     });
-                    html.element("td", {{"class", "amount"}}, line.reward);
+                    html.element("td", {{"class", "amount"}, {"data-name", "Reward"}}, line.reward);
+                    html.element("td", {{"class", "wide"}}, line.note);
                 });
             }
         });
@@ -129,7 +137,10 @@ void write_history_rows(Html& html, const HistoryTable& table, std::span<const H
 void write_epoch_squares(Html& html, const HistoryTable& table) {
     html.element("p", {{"class", "squares"}, {"aria-hidden", "true"}}, [&] {
         std::for_each(table.lines.rbegin(), table.lines.rend(), [&html](const HistoryLine& line) {
-            html.element("i", {{"class", line.style}, {"title", "epoch " + line.number + ": " + line.result}}, "");
+            html.element("i",
+                         {{"class", square_style(line.result)},
+                          {"title", "epoch " + std::to_string(line.number) + ": " + line.result_text}},
+                         "");
         });
     });
 }
@@ -165,43 +176,81 @@ void write_fact_list(Html& html, const std::vector<ValidatorFact>& facts) {
     });
 }
 
+void write_miss_groups(Html& html, const std::vector<MissGroup>& groups) {
+    if (groups.empty()) return;
+    html.element("section", {{"aria-labelledby", "missed"}}, [&] {
+        html.element("h2", {{"id", "missed"}}, "Missed duties");
+        html.element("table", {{"class", "rows"}}, [&] {
+            page::write_head(html, {"Duty", "Missed", "Last in", "Reason"});
+            html.element("tbody", {}, [&] {
+                for (const MissGroup& group : groups) {
+                    html.element("tr", {}, [&] {
+                        html.element("th", {{"scope", "row"}}, duty_text(group.last.duty));
+                        html.element("td", {{"class", "number"}, {"data-name", "missed"}}, std::to_string(group.count));
+                        html.element("td", {{"class", "number"}, {"data-name", "last in"}}, group.when());
+                        html.element("td", {{"class", "wide"}}, [&] {
+                            html.text(reason_text(group.last.reason));
+                            if (!group.last.detail.empty()) html.element("small", {{"class", "detail"}}, group.last.detail);
+                        });
+                    });
+                }
+            });
+        });
+    });
+}
+
 void write_history(Html& html, const ValidatorDetail& detail, const ViewContext& context) {
-    if (!detail.history) {
-        html.element("h2", {}, "Attestations, proposals and income");
-        return html.element("p", {}, detail.history_problem);
+    write_miss_groups(html, miss_groups(detail, context));
+    if (detail.history || !detail.recent.empty()) {
+        write_history_table(html, attestation_table(detail, context));
+        write_history_table(html, proposal_table(detail, context));
     }
-    write_history_table(html, attestation_table(*detail.history, context));
-    write_history_table(html, proposal_table(*detail.history, context));
+    if (detail.history) return;
+    html.element("h2", {}, "Older duties and income");
+    html.element("p", {}, detail.history_problem);
 }
 
 // The status "active" alone says nothing about whether the validator's attestations reach the chain.
-std::string missed_streak_text(const ValidatorDetail& detail) {
-    if (!detail.history || !detail.row.chain || !detail.row.chain->attests()) return {};
-    const std::vector<AttestationResult>& results = detail.history->attestations;
-    const auto included = std::ranges::find_if(results, [](const AttestationResult& one) { return one.source || one.target; });
-    const auto missed = included - results.begin();
+std::string missed_streak_text(const ValidatorDetail& detail, const ViewContext& context) {
+    if (!detail.row.chain || !detail.row.chain->attests()) return {};
+    std::vector<HistoryLine> lines = attestation_lines(detail, context);
+    std::erase_if(lines, [](const HistoryLine& line) { return line.result == DutyResult::kPending; });
+    const auto end = std::ranges::find_if(lines, [](const HistoryLine& line) { return line.result != DutyResult::kMissed; });
+    const auto missed = end - lines.begin();
     if (missed == 0) return {};
-    return missed == 1 ? "Its last recorded attestation was missed."
-                       : "Its last " + std::to_string(missed) + " recorded attestations were missed.";
+    return (missed == 1 ? "Its last recorded attestation was missed."
+                        : "Its last " + std::to_string(missed) + " recorded attestations were missed.") +
+           " Reason: " + lines.front().note + ".";
+}
+
+// An outage that may concern this validator, although it is not known to stop it.
+bool shares_outage(const ValidatorRow& row, const ViewContext& context) {
+    return context.outage && !context.outage->total && row.chain && row.chain->attests();
 }
 
 std::string validator_summary(const ValidatorDetail& detail, const ViewContext& context) {
-    const std::string missed = missed_streak_text(detail);
-    return status_explanation(detail.row, context) + (missed.empty() ? "" : " " + missed);
+    std::string text = status_explanation(detail.row, context);
+    if (shares_outage(detail.row, context)) text += " " + context.outage->headline + ". " + outage_text(*context.outage);
+    const std::string missed = missed_streak_text(detail, context);
+    return missed.empty() ? text : text + " " + missed;
 }
 
 page::PageStatus validator_mood(const ValidatorDetail& detail, const ViewContext& context) {
     const ValidatorRow& row = detail.row;
     const healthcheck::StatusGroup group = healthcheck::group_of_status(row.status());
     const bool endangered = row.suspension == Suspension::kDoppelgangerFound || row.suspension == Suspension::kSlashing;
-    if (group == healthcheck::StatusGroup::kSlashed || endangered) return page::PageStatus::kBad;
+    const bool stopped = is_not_signing(row, context);
+    if (group == healthcheck::StatusGroup::kSlashed || endangered ||
+        (stopped && context.outage && context.outage->is_critical()))
+        return page::PageStatus::kBad;
     const bool deposited = life_stage_of(row, context).stage >= Stage::kQueued;
-    const bool in_order = deposited && is_unhindered(row.suspension, context) && missed_streak_text(detail).empty();
+    const bool in_order = deposited && !stopped && is_unhindered(row.suspension, context) && !shares_outage(row, context) &&
+                          missed_streak_text(detail, context).empty();
     return in_order && !context.stake.stale ? page::PageStatus::kGood : page::PageStatus::kNotice;
 }
 
 std::string validator_headline(const ValidatorRow& row, const ViewContext& context) {
-    const std::string suspension = suspension_label(row.suspension, context);
+    const std::string suspension = suspension_label(row, context);
     return validator_title(row) + ": " + stage_label(row, life_stage_of(row, context).stage) +
            (suspension.empty() ? "" : ", " + suspension);
 }
@@ -215,11 +264,23 @@ std::string history_table_text(const HistoryTable& table) {
     constexpr std::size_t kLinesShown = 20;
     std::string text = "\n" + std::string{table.title} + ": " + table.summary + "\n";
     for (const HistoryLine& line : std::span{table.lines}.first(std::min(kLinesShown, table.lines.size()))) {
-        text += "  " + padded_column(std::string{table.unit} + " " + line.number, 16) + padded_column(line.time + " UTC", 14) +
-                padded_column(line.result, 20) + line.reward + "\n";
+        text += "  " + padded_column(std::string{table.unit} + " " + std::to_string(line.number), 16) +
+                padded_column(line.time + " UTC", 14) + padded_column(line.result_text, 20) +
+                (line.note.empty() ? line.reward : padded_column(line.reward, 15) + line.note);
+        text.erase(text.find_last_not_of(' ') + 1).append("\n");
     }
     if (table.lines.size() > kLinesShown)
         text += "  and " + std::to_string(table.lines.size() - kLinesShown) + " older; see --json\n";
+    return text;
+}
+
+std::string miss_groups_text(const std::vector<MissGroup>& groups) {
+    std::string text = groups.empty() ? "" : "\nMissed duties\n";
+    for (const MissGroup& group : groups) {
+        text += "  " + duty_text(group.last.duty) + ", " + page::count_text(group.count, "time") + ", last in " + group.when() +
+                ": " + reason_text(group.last.reason) + (group.last.detail.empty() ? "" : " (" + group.last.detail + ")") +
+                "\n";
+    }
     return text;
 }
 
@@ -234,7 +295,7 @@ page::Content validator_page(const ValidatorDetail& detail, const ViewContext& c
     html.element("main", {}, [&] {
         html.element("section", {{"class", "headline"}}, [&] {
             html.element("h1", {}, validator_headline(row, context));
-            html.element("p", {}, validator_summary(detail, context));
+            html.element("p", {}, [&] { page::write_with_code(html, validator_summary(detail, context)); });
         });
         healthcheck::write_staleness(html, context.stake, context.now);
         if (!income.empty()) {
@@ -282,9 +343,10 @@ std::string validator_text(const ValidatorDetail& detail, const ViewContext& con
     for (const ValidatorFact& fact : facts) {
         text += padded_column(fact.name, kNameWidth) + fact.value + (fact.note.empty() ? "" : " (" + fact.note + ")") + "\n";
     }
-    if (!detail.history) return text + "\n" + detail.history_problem + "\n";
-    return text + history_table_text(attestation_table(*detail.history, context)) +
-           history_table_text(proposal_table(*detail.history, context)) + "\n" + std::string{kIncomeScope} + "\n";
+    text += miss_groups_text(miss_groups(detail, context));
+    if (detail.history || !detail.recent.empty())
+        text += history_table_text(attestation_table(detail, context)) + history_table_text(proposal_table(detail, context));
+    return text + "\n" + (detail.history ? std::string{kIncomeScope} : detail.history_problem) + "\n";
 }
 
 }  // namespace holdfast::instance

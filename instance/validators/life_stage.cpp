@@ -137,7 +137,7 @@ bool needs_consolidation_queue(const ValidatorRow& row, const ViewContext& conte
 LifeStage life_stage_of(const ValidatorRow& row, const ViewContext& context) {
     if (row.disabled)
         return {Stage::kDisabled,
-                "The key is disabled in the settings. It signs nothing here and is not looked up on the chain."};
+                "The key is disabled in the settings. It signs nothing here, and its state on the chain is not followed."};
     if (needs_deposit_queue(row, context)) return stage_from_deposit_queue(row, context);
     if (row.status().starts_with("pending")) return stage_of_pending(*row.chain, context);
     if (row.last_duty || (row.status() != "active_ongoing" && row.status() != "active")) return stage_of_leaving(row, context);

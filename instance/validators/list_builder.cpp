@@ -70,10 +70,8 @@ ValidatorRow* signing_row(std::vector<ValidatorRow>& rows, const PublicKey& key)
 
 }  // namespace
 
-Task<std::unique_ptr<const ValidatorList>> build_validator_list(const validator::Engine& engine,
-                                                                const duties::ValidatorRegistry& registry,
-                                                                ethereum::ChainSpec spec, Epoch now,
-                                                                std::function<Task<void>()> pause) {
+Task<std::vector<ValidatorRow>> build_validator_rows(const validator::Engine& engine, const duties::ValidatorRegistry& registry,
+                                                     ethereum::ChainSpec spec, Epoch now, std::function<Task<void>()> pause) {
     // The sources may change during a pause, so every loop runs over a copy.
     const std::vector<PublicKey> keys = listed_keys(engine, registry);
     std::vector<ValidatorRow> rows;
@@ -106,7 +104,7 @@ Task<std::unique_ptr<const ValidatorList>> build_validator_list(const validator:
             if (ValidatorRow* row = signing_row(rows, duty.key)) row->next_sync_committee = spec.first_slot(next) - 1;
         }
     }
-    co_return std::make_unique<const ValidatorList>(std::move(rows));
+    co_return rows;
 }
 
 }  // namespace holdfast::instance

@@ -18,13 +18,14 @@ namespace {
 using healthcheck::StatusGroup;
 using page::Html;
 
-std::string list_href(const ListQuery& query, std::optional<StatusGroup> group, std::size_t page_number) {
+std::string list_href(const ListQuery& query, std::size_t page_number) {
     std::string href = "validators";
     const auto add = [&href](std::string_view name, std::string_view value) {
         href.append(href.find('?') == std::string::npos ? "?" : "&").append(name).append("=").append(value);
     };
     if (!query.search.empty()) add("q", net::query_encode(query.search));
-    if (group) add("status", to_string(*group));
+    if (query.group) add("status", to_string(*query.group));
+    if (query.not_signing) add("status", "not_signing");
     if (query.per_page != ListQuery::kPerPage) add("per_page", std::to_string(query.per_page));
     if (page_number > 1) add("page", std::to_string(page_number));
     return href;
@@ -47,21 +48,29 @@ void write_search_form(Html& html, const ListQuery& query) {
 }
 
 // The counts are those of all validators, so a filter starts without the search.
-void write_status_filters(Html& html, const ListQuery& query, const healthcheck::StakeSummary& stake) {
+void write_status_filters(Html& html, const ListQuery& query, const healthcheck::StakeSummary& stake, std::size_t not_signing) {
     const auto present = [&stake](StatusGroup group) { return count_validators(stake, group) > 0; };
-    if (std::ranges::count_if(healthcheck::kStatusGroups, present) < 2 && !query.group && query.search.empty()) return;
-    const ListQuery plain{.per_page = query.per_page};
-    const auto link = [&](std::optional<StatusGroup> group) {
-        const bool current = group == query.group && query.search.empty();
-        html.element("a", {{"href", list_href(plain, group, 1)}, {current ? "aria-current" : "", "true"}},
-                     std::string{group ? healthcheck::group_label(*group) : "all"} + " " +
-                         page::grouped_text(count_validators(stake, group)));
+    const bool filtered = query.group || query.not_signing || !query.search.empty();
+    if (std::ranges::count_if(healthcheck::kStatusGroups, present) < 2 && not_signing == 0 && !filtered) return;
+    const auto link = [&](ListQuery target, std::string_view label, std::size_t count) {
+        target.per_page = query.per_page;
+        const bool current = target.group == query.group && target.not_signing == query.not_signing && query.search.empty();
+        html.element("a", {{"href", list_href(target, 1)}, {current ? "aria-current" : "", "true"}},
+                     std::string{label} + " " + page::grouped_text(count));
     };
     html.element("nav", {{"class", "filters"}, {"aria-label", "Filter by status"}}, [&] {
-        link(std::nullopt);
+        link({}, "all", count_validators(stake));
         for (const StatusGroup group : healthcheck::kStatusGroups) {
-            if (present(group)) link(group);
+            if (present(group)) link({.group = group}, healthcheck::group_label(group), count_validators(stake, group));
         }
+        if (not_signing > 0) link({.not_signing = true}, "not signing", not_signing);
+    });
+}
+
+void write_outage(Html& html, const Outage& outage) {
+    html.element("p", {{"class", outage.is_critical() ? "warning bad" : "warning"}}, [&] {
+        html.element("b", {}, outage.headline + ". ");
+        page::write_with_code(html, outage_text(outage));
     });
 }
 
@@ -75,11 +84,13 @@ void write_status_cell(Html& html, const ValidatorRow& row, const LifeStage& lif
     if (life.stage == Stage::kQueued) style = StatusGroup::kPending;
     if (life.stage == Stage::kIncompleteDeposit) style = StatusGroup::kUnknown;
     html.element("td", {{"class", "state"}}, [&] {
-        html.element("span", {{"class", "badge is-" + std::string{to_string(style)}}}, stage_label(row, life.stage));
+        const bool stopped = is_not_signing(row, context);
+        html.element("span", {{"class", "badge is-" + std::string{stopped ? "stopped" : to_string(style)}}},
+                     stage_label(row, life.stage));
         if (!life.note.empty()) html.element("small", {}, life.note);
-        if (row.suspension == Suspension::kNone) return;
-        html.element("small", {{"class", is_unhindered(row.suspension, context) ? "faint" : "attention"}},
-                     suspension_label(row.suspension, context));
+        if (const std::string label = suspension_label(row, context); !label.empty())
+            html.element("small", {{"class", !stopped && is_unhindered(row.suspension, context) ? "faint" : "attention"}},
+                         label);
     });
 }
 
@@ -127,12 +138,13 @@ void write_next_duties(Html& html, const ValidatorRow& row, const LifeStage& lif
 void write_validator_row(Html& html, const ValidatorRow& row, const ViewContext& context) {
     html.element("tr", {}, [&] {
         html.element("th", {{"scope", "row"}}, [&] {
-            const std::string id = row.chain ? to_string(row.chain->index) : to_hex(row.key);
+            const std::string id = row.index() ? to_string(*row.index()) : to_hex(row.key);
             html.element("a", {{"href", "validators/" + id}}, [&] {
-                if (row.chain) return html.text(id);
+                if (row.index()) return html.text(id);
                 html.element("code", {}, to_short_hex(row.key));
             });
-            if (row.chain) html.element("small", {{"class", "less"}}, [&] { html.element("code", {}, to_short_hex(row.key)); });
+            if (row.index())
+                html.element("small", {{"class", "less"}}, [&] { html.element("code", {}, to_short_hex(row.key)); });
         });
         const LifeStage life = life_stage_of(row, context);
         write_status_cell(html, row, life, context);
@@ -163,7 +175,7 @@ void write_validator_table(Html& html, const ListResult& result, const ViewConte
 void write_pager(Html& html, const ListQuery& query, const ListResult& result) {
     if (result.pages == 1 && query.page == 1) return;
     const auto link = [&](std::string_view name, std::size_t number, bool wanted) {
-        if (wanted) html.element("a", {{"href", list_href(query, query.group, number)}}, name);
+        if (wanted) html.element("a", {{"href", list_href(query, number)}}, name);
     };
     html.element("nav", {{"class", "pager"}, {"aria-label", "Pages"}}, [&] {
         link("First", 1, query.page > 2);
@@ -175,7 +187,7 @@ void write_pager(Html& html, const ListQuery& query, const ListResult& result) {
 }
 
 std::string range_text(const ListQuery& query, const ListResult& result) {
-    const bool filtered = query.group || !query.terms.empty();
+    const bool filtered = query.group || query.not_signing || !query.terms.empty();
     if (result.matches == 0)
         return filtered ? "No validator matches." : "This instance has no keys. Import some to start validating.";
     if (result.rows.empty()) return "The list has no page " + page::grouped_text(query.page) + ".";
@@ -184,11 +196,6 @@ std::string range_text(const ListQuery& query, const ListResult& result) {
     if (result.pages == 1) return all;
     const std::size_t before = (query.page - 1) * query.per_page;
     return page::grouped_text(before + 1) + " to " + page::grouped_text(before + result.rows.size()) + " of " + all;
-}
-
-std::size_t count_not_signing(const Result<ListResult>& result, const ViewContext& context) {
-    if (context.other == OtherDuty::kNone) return context.suspended;
-    return result && context.other == OtherDuty::kOnDuty ? result.value().halted : 0;
 }
 
 }  // namespace
@@ -201,16 +208,17 @@ void write_page_header(Html& html, const ViewContext& context, std::string_view 
 }
 
 page::Content validator_list_page(const ListQuery& query, const Result<ListResult>& result, const ViewContext& context) {
+    const std::size_t not_signing = result ? result.value().not_signing : 0;
     Html html;
     write_page_header(html, context, "");
     html.element("main", {}, [&] {
         html.element("h1", {{"class", "unseen"}}, "Validators");
+        if (context.outage) write_outage(html, *context.outage);
         healthcheck::write_staleness(html, context.stake, context.now);
-        healthcheck::write_stake(
-            html, context.stake,
-            {context.now, context.epoch_duration(), count_not_signing(result, context), context.has_earnings});
+        healthcheck::write_stake(html, context.stake,
+                                 {context.now, context.epoch_duration(), not_signing, context.has_earnings});
         write_search_form(html, query);
-        write_status_filters(html, query, context.stake);
+        write_status_filters(html, query, context.stake, not_signing);
         if (!result) return html.element("p", {{"class", "warning"}}, "Invalid request: " + result.error().message + ".");
         html.element("p", {{"id", "shown"}, {"class", "shown"}}, range_text(query, result.value()));
         if (!result.value().rows.empty()) write_validator_table(html, result.value(), context);
@@ -218,12 +226,14 @@ page::Content validator_list_page(const ListQuery& query, const Result<ListResul
     });
     html.element("footer", {}, [&] {
         html.text("Reload the page to update it. Also available as ");
-        const std::string href = list_href(query, query.group, query.page);
+        const std::string href = list_href(query, query.page);
         html.element("a", {{"href", href + (href.find('?') == std::string::npos ? "?" : "&") + "form=json"}}, "JSON");
         html.text(" and from the command holdfast validators.");
     });
-    return {"Validators: " + context.instance, context.stake.stale ? page::PageStatus::kNotice : page::PageStatus::kGood,
-            html.take()};
+    page::PageStatus status = page::PageStatus::kGood;
+    if (context.stake.stale || context.outage || not_signing > 0) status = page::PageStatus::kNotice;
+    if (context.outage && context.outage->is_critical()) status = page::PageStatus::kBad;
+    return {"Validators: " + context.instance, status, html.take()};
 }
 
 }  // namespace holdfast::instance

@@ -1,5 +1,7 @@
 #include <string>
 
+#include "instance/earnings/report.hpp"
+#include "instance/validators/duty_history.hpp"
 #include "instance/validators/life_stage.hpp"
 #include "instance/validators/views.hpp"
 #include "shared/base/json_writer.hpp"
@@ -46,12 +48,13 @@ void write_stage_members(JsonWriter& json, const ValidatorRow& row, const ViewCo
 
 void write_row_members(JsonWriter& json, const ValidatorRow& row, const ViewContext& context) {
     const beacon::Validator chain = row.chain.value_or(beacon::Validator{});
-    json.member("index", row.chain ? std::optional{chain.index} : std::nullopt);
+    json.member("index", row.index());
     json.member("pubkey", row.key);
     json.member("share_pubkey", row.share);
     json.member("status", row.status());
     json.member("suspended", unless_empty(to_string(row.suspension)));
-    json.member("suspended_text", unless_empty(suspension_label(row.suspension, context)));
+    json.member("suspended_text", unless_empty(suspension_label(row, context)));
+    json.member("stopped", is_not_signing(row, context));
     json.member("location", to_string(row.location));
     json.member("balance_gwei", row.has_balance() ? std::optional{chain.balance} : std::nullopt);
     json.member("effective_balance_gwei", row.has_balance() ? std::optional{chain.effective_balance} : std::nullopt);
@@ -77,6 +80,13 @@ void write_context_members(JsonWriter& json, const ViewContext& context) {
     json.object("stake", [&] { healthcheck::write_stake_members(json, context.stake); });
     json.member("other_instance", unless_empty(to_string(context.other)));
     json.member("warning", unless_empty(healthcheck::staleness_text(context.stake, context.now)));
+    if (!context.outage) return json.null("outage");
+    json.object("outage", [&] {
+        json.member("total", context.outage->total);
+        json.member("code", unless_empty(context.outage->code));
+        json.member("text", context.outage->cause);
+        json.member("action", unless_empty(context.outage->action));
+    });
 }
 
 void write_summary_member(JsonWriter& json, std::string_view name, const std::optional<IncomeSummary>& summary) {
@@ -99,6 +109,7 @@ void write_history_members(JsonWriter& json, const ValidatorIncome& history) {
     json.list("attestations", history.attestations, [&](const AttestationResult& result) {
         json.object([&] {
             json.member("epoch", result.epoch);
+            json.member("included", result.included());
             json.member("source", result.source);
             json.member("target", result.target);
             json.member("head", result.head);
@@ -106,11 +117,23 @@ void write_history_members(JsonWriter& json, const ValidatorIncome& history) {
             json.member("missed_gwei", std::to_string(result.missed));
         });
     });
-    json.list("proposals", history.proposals, [&](const ProposalResult& result) {
+    json.list("proposals", history.proposals,
+              [&](const ProposalResult& result) { json.object([&] { write_proposal_members(json, result); }); });
+}
+
+void write_duty_members(JsonWriter& json, const ValidatorDetail& detail, const ViewContext& context) {
+    json.list("missed_duties", missed_duties(detail, context),
+              [&](const DutyMiss& miss) { json.object([&] { write_miss_members(json, miss); }); });
+    json.list("recent_duties", detail.recent, [&](const duties::DutyOutcome& outcome) {
+        const std::optional<beacon::Wei>& value = outcome.payment.value;
         json.object([&] {
-            json.member("slot", result.slot);
-            json.member("proposed", result.proposed);
-            json.member("reward_gwei", result.reward ? std::optional{std::to_string(*result.reward)} : std::nullopt);
+            json.member("slot", outcome.slot);
+            json.member("duty", duties::to_string(outcome.kind));
+            json.member("result", result_name(outcome.result));
+            json.member("reason", outcome.reason ? std::optional{duties::code_of(*outcome.reason)} : std::nullopt);
+            if (outcome.kind != duties::DutyKind::kProposal) return;
+            json.member("value_wei", value ? std::optional{wei_digits(*value)} : std::nullopt);
+            json.member("payee", outcome.payment.payee);
         });
     });
 }
@@ -145,6 +168,7 @@ std::string validator_json(const ValidatorDetail& detail, const ViewContext& con
     json.object([&] {
         write_row_members(json, detail.row, context);
         json.object("settings", [&] { duties::write_entry(json, detail.settings); });
+        write_duty_members(json, detail, context);
         if (detail.history) {
             json.object("history", [&] { write_history_members(json, *detail.history); });
         } else {

@@ -74,7 +74,7 @@ bool SearchTerm::matches_bytes(const std::uint8_t* bytes, std::size_t size) cons
 }
 
 bool SearchTerm::matches(const ValidatorRow& row) const {
-    if (index_ && row.chain && row.chain->index == *index_) return true;
+    if (index_ && row.index() == index_) return true;
     if (!hex_) return false;
     const auto match = [this](const auto& bytes) { return bytes && matches_bytes(bytes->data(), bytes->size()); };
     return match(&row.key) || match(row.share) || match(row.fee_recipient) ||
@@ -103,7 +103,7 @@ ValidatorList::ValidatorList(std::vector<ValidatorRow> rows) : rows_{std::move(r
     std::vector<std::pair<std::uint64_t, std::uint32_t>> sorted;
     sorted.reserve(rows_.size());
     for (const ValidatorRow& row : rows_) {
-        sorted.emplace_back(row.chain ? row.chain->index.value : std::numeric_limits<std::uint64_t>::max(),
+        sorted.emplace_back(row.index().value_or(ValidatorIndex{std::numeric_limits<std::uint64_t>::max()}).value,
                             static_cast<std::uint32_t>(sorted.size()));
     }
     std::sort(sorted.begin(), sorted.end());
@@ -111,7 +111,7 @@ ValidatorList::ValidatorList(std::vector<ValidatorRow> rows) : rows_{std::move(r
     for (const auto& entry : sorted) order_.push_back(entry.second);
 }
 
-ListResult ValidatorList::select(const ListQuery& query) const {
+ListResult ValidatorList::select(const ListQuery& query, const std::function<bool(const ValidatorRow&)>& is_not_signing) const {
     ListResult result;
     for (const std::uint32_t position : order_) {
         const ValidatorRow& row = rows_[position];
@@ -119,6 +119,11 @@ ListResult ValidatorList::select(const ListQuery& query) const {
             ++result.suspended;
             if (row.suspension != Suspension::kDoppelgangerCheck && ++result.halted <= ListResult::kHaltedRowsMax)
                 result.first_halted.push_back(&row);
+        }
+        if (is_not_signing(row)) {
+            ++result.not_signing;
+        } else if (query.not_signing) {
+            continue;
         }
         if (query.group && healthcheck::group_of_status(row.status()) != *query.group) continue;
         const auto matches = [&row](const SearchTerm& term) { return term.matches(row); };
@@ -138,8 +143,8 @@ Result<const ValidatorRow*> ValidatorList::find(std::string_view id) const {
     }
     const Result<std::uint64_t> index = parse_decimal(id);
     if (!index) return failure(ErrorCode::kInvalidArgument, "expected a validator index or a complete public key");
-    const auto found = std::ranges::find_if(
-        rows_, [&index](const ValidatorRow& row) { return row.chain && row.chain->index.value == index.value(); });
+    const auto found =
+        std::ranges::find_if(rows_, [&index](const ValidatorRow& row) { return row.index() == ValidatorIndex{index.value()}; });
     if (found != rows_.end()) return &*found;
     return failure(ErrorCode::kNotFound, "this instance has no validator with the index " + std::to_string(index.value()));
 }

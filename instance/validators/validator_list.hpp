@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,7 +35,9 @@ struct ValidatorRow {
     bool sync_committee{false};
     std::optional<Slot> next_sync_committee{};       // its first message there, if it is in the next committee
     std::optional<validator::LastDuty> last_duty{};  // once it has an exit epoch
+    std::optional<ValidatorIndex> disabled_index{};  // of a disabled key, once it was looked up
 
+    [[nodiscard]] std::optional<ValidatorIndex> index() const { return chain ? chain->index : disabled_index; }
     // As in the Beacon API, or "unknown" or "disabled".
     [[nodiscard]] std::string_view status() const;
     // False while the validator is known only from the previous run, which stores no balances.
@@ -68,6 +71,7 @@ struct ListQuery {
     std::string search{};             // as entered
     std::vector<SearchTerm> terms{};  // any of them must match
     std::optional<healthcheck::StatusGroup> group{};
+    bool not_signing{false};  // instead of a group
     std::size_t page{1};
     std::size_t per_page{kPerPage};
 
@@ -81,6 +85,7 @@ struct ListResult {
     std::size_t pages{1};
     // The following cover the whole list, whatever the query.
     static constexpr std::size_t kHaltedRowsMax = 5;
+    std::size_t not_signing{0};
     std::size_t suspended{0};
     std::size_t halted{0};  // suspended for any reason but the doppelganger wait
     std::vector<const ValidatorRow*> first_halted{};
@@ -94,7 +99,8 @@ public:
     [[nodiscard]] std::size_t size() const { return rows_.size(); }
     [[nodiscard]] const std::vector<ValidatorRow>& rows() const { return rows_; }
     // In ascending order of index; keys without an index come last. A page beyond the last one is empty.
-    [[nodiscard]] ListResult select(const ListQuery& query) const;
+    [[nodiscard]] ListResult select(const ListQuery& query,
+                                    const std::function<bool(const ValidatorRow&)>& is_not_signing) const;
     // By index, public key or key share. kInvalidArgument if `id` is none of these, kNotFound if it is not ours.
     [[nodiscard]] Result<const ValidatorRow*> find(std::string_view id) const;
 

@@ -17,6 +17,7 @@ constexpr Duration kStepGap = std::chrono::milliseconds{1};
 // A larger list is reused for longer, which bounds the share of time spent on building it.
 constexpr Duration kListLifeMin = std::chrono::seconds{1};
 constexpr Duration kListLifePerRow = std::chrono::microseconds{1000};
+constexpr Duration kDisabledLookupInterval = std::chrono::minutes{1};
 
 Result<void> read_count(const net::ServerRequest& request, const std::string& name, std::size_t max, std::size_t& into) {
     const std::string text = request.parameter(name).value_or("");
@@ -44,8 +45,26 @@ Result<void> read_list_query(const net::ServerRequest& request, ListQuery& query
         if (status == to_string(group)) query.group = group;
         known.append(known.empty() ? "" : ", ").append(to_string(group));
     }
-    if (!status.empty() && !query.group) return failure(ErrorCode::kInvalidArgument, "status must be one of " + known);
-    return success();
+    query.not_signing = status == "not_signing";
+    if (status.empty() || query.group || query.not_signing) return success();
+    return failure(ErrorCode::kInvalidArgument, "status must be one of " + known + ", not_signing");
+}
+
+ListResult select_rows(const ValidatorList& list, const ListQuery& query, const ViewContext& context) {
+    return list.select(query, [&context](const ValidatorRow& row) { return is_not_signing(row, context); });
+}
+
+// The pages' links are relative, so a path with a final slash is redirected instead of being served.
+std::optional<net::HttpResponse> redirect_final_slash(const net::ServerRequest& request, std::string_view id) {
+    if (!request.path.ends_with('/')) return std::nullopt;
+    if (!id.empty()) id.remove_suffix(1);
+    const bool is_list = request.path == kDetailPrefix;
+    if (!is_list && !parse_decimal(id) && !parse_hex<PublicKey>(id)) return std::nullopt;
+    const std::string location =
+        "../" + std::string{is_list ? "validators" : id} + (request.query.empty() ? "" : "?") + request.query;
+    net::HttpResponse redirect = net::make_response(301, "text/plain", "see " + location + "\n");
+    redirect.headers.push_back({"location", location});
+    return redirect;
 }
 
 net::HttpResponse page_with_status(int status, const page::Content& content) {
@@ -79,8 +98,29 @@ Task<void> ValidatorPages::update_list(Epoch epoch) {
     const Counted building{building_};
     list_.reset();
     Pause between_steps = [this, until = clock_.steady() + kYieldMax] { return pause(until); };
-    list_ = co_await sources_.build(epoch, std::move(between_steps));
+    std::vector<ValidatorRow> rows = co_await sources_.build(epoch, std::move(between_steps));
+    for (ValidatorRow& row : rows) {
+        const auto found = row.disabled ? disabled_indices_.find(row.key) : disabled_indices_.end();
+        if (found != disabled_indices_.end()) row.disabled_index = found->second;
+    }
+    list_ = std::make_unique<const ValidatorList>(std::move(rows));
     list_expires_ = clock_.steady() + kListLifeMin + static_cast<std::int64_t>(list_->size()) * kListLifePerRow;
+}
+
+Task<bool> ValidatorPages::look_up_disabled() {
+    if (clock_.steady() < next_lookup_) co_return false;
+    std::vector<PublicKey> keys;
+    for (const ValidatorRow& row : list_->rows()) {
+        if (row.disabled && !disabled_indices_.contains(row.key)) keys.push_back(row.key);
+    }
+    if (keys.empty()) co_return false;
+    next_lookup_ = clock_.steady() + kDisabledLookupInterval;
+    const std::vector<beacon::Validator> found = co_await sources_.look_up(keys);
+    for (const beacon::Validator& one : found) {
+        if (std::ranges::binary_search(keys, one.key)) disabled_indices_.emplace(one.key, one.index);
+    }
+    if (!found.empty()) list_expires_ = SteadyTime{};
+    co_return true;
 }
 
 Task<std::optional<ViewContext>> ValidatorPages::prepare() {
@@ -98,7 +138,7 @@ QueueRequest ValidatorPages::queues_for(const net::ServerRequest& request, const
                                         const ViewContext& context) const {
     std::vector<const ValidatorRow*> shown;
     if (id.empty()) {
-        if (ListQuery query; read_list_query(request, query)) shown = list_->select(query).rows;
+        if (ListQuery query; read_list_query(request, query)) shown = select_rows(*list_, query, context).rows;
     } else if (const Result<const ValidatorRow*> found = list_->find(id)) {
         shown.push_back(found.value());
     }
@@ -119,11 +159,7 @@ QueueRequest ValidatorPages::queues_for(const net::ServerRequest& request, const
 Task<net::HttpResponse> ValidatorPages::answer(net::ServerRequest request) {
     std::string id = request.path.substr(std::min(request.path.size(), kDetailPrefix.size()));
     std::string form = request.parameter("form").value_or("page");
-    if (request.path == kDetailPrefix) {
-        net::HttpResponse redirect = net::make_response(301, "text/plain", "see /validators\n");
-        redirect.headers.push_back({"location", "../validators"});
-        co_return redirect;
-    }
+    if (std::optional<net::HttpResponse> redirect = redirect_final_slash(request, id)) co_return std::move(*redirect);
     if (form != "page" && form != "json" && (form != "text" || id.empty())) {
         co_return net::make_error(400, id.empty() ? "form must be page or json" : "form must be page, json or text");
     }
@@ -133,6 +169,10 @@ Task<net::HttpResponse> ValidatorPages::answer(net::ServerRequest request) {
     if (next_turn_ > clock_.steady() + kQueueMax)
         co_return net::make_error(503, "too many requests are waiting: try again later");
     std::optional<ViewContext> context = co_await prepare();
+    if (context && queues == "read") {
+        const bool waited = co_await look_up_disabled();
+        if (waited) context = co_await prepare();
+    }
     QueueRequest needed;
     if (context && queues == "read") needed = queues_for(request, id, *context);
     if (!needed.deposits.empty() || !needed.consolidations.empty()) {
@@ -152,7 +192,7 @@ net::HttpResponse ValidatorPages::answer_list(const net::ServerRequest& request,
     const Result<void> valid = read_list_query(request, query);
     if (!valid && json) return net::make_error(400, valid.error().message);
     if (!valid) return page_with_status(400, validator_list_page(query, valid.error(), context));
-    const ListResult result = list_->select(query);
+    const ListResult result = select_rows(*list_, query, context);
     if (json) return net::make_response(200, "application/json", validator_list_json(query, result, context));
     return page::static_page(validator_list_page(query, result, context));
 }
@@ -166,13 +206,15 @@ Task<net::HttpResponse> ValidatorPages::answer_detail(std::string id, std::strin
     }
     ValidatorDetail detail{*found.value(), sources_.settings(found.value()->key)};
     IncomeSource* const income = sources_.income();
-    if (!detail.row.chain) {
+    const std::optional<ValidatorIndex> index = detail.row.index();
+    if (index && sources_.outcomes) detail.recent = sources_.outcomes(*index);
+    std::erase_if(detail.recent, [now = context.slot()](const duties::DutyOutcome& outcome) { return outcome.slot > now; });
+    if (!index) {
         detail.history_problem = "There is no history without a validator index.";
     } else if (income == nullptr) {
         detail.history_problem = "History is not recorded. Set --earnings-days and --data-dir on this instance to record it.";
     } else {
-        const ValidatorIndex index = detail.row.chain->index;
-        Result<ValidatorIncome> history = co_await income->of_validator(index);
+        Result<ValidatorIncome> history = co_await income->of_validator(*index);
         if (history) {
             detail.history = std::move(history).value();
         } else {

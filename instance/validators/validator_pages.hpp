@@ -3,8 +3,10 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "instance/earnings/income.hpp"
 #include "instance/validators/validator_list.hpp"
@@ -27,14 +29,18 @@ public:
     struct Sources {
         // Nothing until the validators are known. The functions below are called only after that.
         std::function<std::optional<ViewContext>()> context;
-        // Awaits the pause after each short step.
-        std::function<Task<std::unique_ptr<const ValidatorList>>(Epoch, Pause)> build;
+        // The rows in ascending order of their keys. Awaits the pause after each short step.
+        std::function<Task<std::vector<ValidatorRow>>(Epoch, Pause)> build;
         std::function<duties::RegistryEntry(const PublicKey&)> settings;
         // Null if income is not recorded.
         std::function<IncomeSource*()> income;
         // Whether attestations are being signed or sent. May be called at any time.
         std::function<bool()> urgent;
         std::function<Task<QueueFacts>(QueueRequest)> queues;
+        // The validator's recent duties in the engine's record, newest first.
+        std::function<std::vector<duties::DutyOutcome>(ValidatorIndex)> outcomes;
+        // Asks a beacon node for disabled keys, which the engine does not follow. Empty on failure.
+        std::function<Task<std::vector<beacon::Validator>>(std::vector<PublicKey>)> look_up;
     };
 
     // `clock` and what the sources use must outlive all requests.
@@ -49,10 +55,14 @@ private:
     std::unique_ptr<const ValidatorList> list_;  // replaced only during a turn: pointers into it must not outlive a co_await
     SteadyTime list_expires_{};
     std::size_t building_{0};
+    std::map<PublicKey, ValidatorIndex> disabled_indices_;
+    SteadyTime next_lookup_{};
 
     Task<void> wait_for_turn();
     Task<void> pause(SteadyTime yield_until);
     Task<void> update_list(Epoch epoch);
+    // True if it has waited for a beacon node.
+    Task<bool> look_up_disabled();
     // Waits for a turn, and brings the list up to date. Nothing until the validators are known.
     Task<std::optional<ViewContext>> prepare();
     [[nodiscard]] QueueRequest queues_for(const net::ServerRequest& request, const std::string& id,

@@ -1,7 +1,11 @@
 #include "instance/validators/validator_text.hpp"
 
+#include <algorithm>
+
+#include "healthcheck/page/verdict.hpp"
 #include "instance/validators/life_stage.hpp"
 #include "shared/duties/registry/registry_json.hpp"
+#include "shared/health/problems.hpp"
 #include "shared/page/number_text.hpp"
 
 namespace holdfast::instance {
@@ -137,6 +141,37 @@ std::string suspension_explanation(Suspension suspension, const ViewContext& con
 
 }  // namespace
 
+std::optional<Outage> find_outage(const healthcheck::StatusDocument& status) {
+    using health::ProblemCode;
+    using healthcheck::SigningState;
+    const SigningState state = status.verdict.state;
+    const bool total = state == SigningState::kStopped || state == SigningState::kWaiting;
+    if (!total && state != SigningState::kSomeStopped && state != SigningState::kLosing && state != SigningState::kUnconfirmed)
+        return std::nullopt;
+    const auto explains = [state](const healthcheck::Problem& problem) {
+        const bool names_keys = problem.code == ProblemCode::kHalted || problem.code == ProblemCode::kSlashed ||
+                                problem.code == ProblemCode::kSlashingReported || problem.code == ProblemCode::kSlashingDenied;
+        return problem.effect >= health::Effect::kSomeLost && !problem.planned &&
+               !(names_keys && state == SigningState::kSomeStopped);
+    };
+    // The list has causes before their consequences.
+    const auto cause = std::ranges::find_if(status.problems, explains);
+    Outage outage{total, healthcheck::headline_of(state)};
+    if (cause == status.problems.end()) {
+        if (state == SigningState::kSomeStopped) return std::nullopt;
+        outage.cause = "Signing: " + status.verdict.signing_text;
+        return outage;
+    }
+    outage.code = health::row_of(cause->code).name;
+    outage.cause = title_of(*cause);
+    outage.action = action_of(*cause);
+    return outage;
+}
+
+std::string outage_text(const Outage& outage) {
+    return outage.cause + "." + (outage.action.empty() ? "" : " " + outage.action);
+}
+
 Slot ViewContext::slot() const { return Slot{now < genesis ? 0 : static_cast<std::uint64_t>((now - genesis) / slot_duration)}; }
 
 std::optional<WallTime> ViewContext::start_of(Slot slot) const {
@@ -193,7 +228,23 @@ bool is_unhindered(Suspension suspension, const ViewContext& context) {
     return suspension == Suspension::kNone || (is_standby_wait(suspension, context) && context.other == OtherDuty::kSigning);
 }
 
-std::string suspension_label(Suspension suspension, const ViewContext& context) {
+// A doppelganger check that an outage has caused, or cannot end during it, is not the reason to show.
+bool is_stopped_by_outage(const ValidatorRow& row, const ViewContext& context) {
+    if (!context.outage || !context.outage->total || !row.chain || !row.chain->attests()) return false;
+    return row.suspension == Suspension::kNone ||
+           (row.suspension == Suspension::kDoppelgangerCheck && !context.outage->code.empty());
+}
+
+bool is_not_signing(const ValidatorRow& row, const ViewContext& context) {
+    if (context.outage && context.outage->total) return row.chain && row.chain->attests();
+    return row.suspension != Suspension::kNone && context.other != OtherDuty::kSigning &&
+           !is_standby_wait(row.suspension, context);
+}
+
+std::string suspension_label(const ValidatorRow& row, const ViewContext& context) {
+    if (is_stopped_by_outage(row, context))
+        return context.outage->code.empty() ? "not signing" : "not signing: " + page::code_text(context.outage->code);
+    const Suspension suspension = row.suspension;
     if (suspension == Suspension::kNone) return {};
     const std::string reason = page::code_text(to_string(suspension));
     if (context.other == OtherDuty::kSigning) return "signed by the other instance; this standby: " + reason;
@@ -205,8 +256,10 @@ std::string status_explanation(const ValidatorRow& row, const ViewContext& conte
         return "It was slashed, and loses part of its balance. Stop every other client that has this key.";
     }
     const LifeStage life = life_stage_of(row, context);
+    const std::string stage = life.stage == Stage::kActive ? "" : " " + life.text;
+    if (is_stopped_by_outage(row, context)) return "It does not sign. " + outage_text(*context.outage) + stage;
     if (row.suspension == Suspension::kNone) return life.text;
-    return suspension_explanation(row.suspension, context) + (life.stage == Stage::kActive ? "" : " " + life.text);
+    return suspension_explanation(row.suspension, context) + stage;
 }
 
 std::string credentials_type(const ValidatorRow& row) {
@@ -215,7 +268,7 @@ std::string credentials_type(const ValidatorRow& row) {
 }
 
 std::string validator_title(const ValidatorRow& row) {
-    return "Validator " + (row.chain ? to_string(row.chain->index) : to_short_hex(row.key));
+    return "Validator " + (row.index() ? to_string(*row.index()) : to_short_hex(row.key));
 }
 
 std::vector<ValidatorFact> validator_facts(const ValidatorRow& row, const duties::RegistryEntry& settings,

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "instance/earnings/income.hpp"
 #include "instance/validators/validator_list.hpp"
@@ -17,7 +18,8 @@ struct ValidatorDetail {
     ValidatorRow row;
     duties::RegistryEntry settings{};
     std::optional<ValidatorIncome> history{};
-    std::string history_problem{};  // a sentence, if there is no history
+    std::string history_problem{};              // a sentence, if there is no history
+    std::vector<duties::DutyOutcome> recent{};  // from the engine's record, newest first, without future slots
 };
 
 // list_page.cpp. An error in place of the result is shown below the search form.

@@ -37,6 +37,8 @@ INSTANCE_ROUTES = [
     ("GET HEAD", "/validators", READERS, {200}, SMALL),
     ("GET HEAD", "/validators/0", READERS, {200}, SMALL),
     ("GET", "/earnings?epochs=x", READERS, {400}, SMALL),
+    ("GET", "/v1/report?epochs=x", READERS, {400}, 16 * MIB),
+    ("POST", "/v1/report", CONTROL, {400}, 16 * MIB),
     ("GET", "/v1/validators", READERS, {200}, SMALL),
     ("GET", "/v1/aggregators", READERS, {400}, SMALL),
     ("GET", "/v1/presence", READERS, {200}, SMALL),

@@ -48,6 +48,8 @@ class Instances(unittest.TestCase):
                        for text in ((self.folder / "primary/report.csv").read_text(), primary.must("report", "--csv")))
         self.assertGreaterEqual(len(before), 3)
         self.assertEqual([{name: row[name] for name in before[0]} for row in now[:len(before)]], before)
+        report = json.loads(primary.ask(f"/v1/report?form=json&first_epoch=0&last_epoch={before[-1]['epoch']}")[1])
+        self.assertEqual(int(report["totals"]["income_gwei"]), sum(int(row["income_gwei"]) for row in before))
 
         secondary = data.StoredSecondary(run, chain, cluster, self.folder, primary)
         secondary.process.wait_line("Synchronised keys from primary: 1 added", TIMEOUT)

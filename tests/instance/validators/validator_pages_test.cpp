@@ -13,7 +13,9 @@
 #include "shared/base/json_tree.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/base/virtual_clock.hpp"
+#include "shared/health/problems.hpp"
 #include "shared/net/url.hpp"
+#include "shared/page/error_page.hpp"
 
 namespace holdfast::instance {
 namespace {
@@ -74,10 +76,14 @@ protected:
         context.stake.updated = context.now - seconds{60};
     }
 
-    Task<std::unique_ptr<const ValidatorList>> build(ValidatorPages::Pause pause) {
+    Task<std::vector<ValidatorRow>> build(ValidatorPages::Pause pause) {
         ++builds;
         co_await pause();
-        co_return std::make_unique<const ValidatorList>(rows);
+        co_return rows;
+    }
+    Task<std::vector<beacon::Validator>> look_up() {
+        ++lookups;
+        co_return on_chain;
     }
     ValidatorPages::Sources sources() {
         return {[this] { return started ? std::optional{context} : std::nullopt; },
@@ -85,7 +91,9 @@ protected:
                 [this](const PublicKey& /*key*/) { return settings; },
                 [this] { return recording ? &income : nullptr; },
                 [this] { return urgent; },
-                [](const QueueRequest& /*request*/) { return no_queues(); }};
+                [](const QueueRequest& /*request*/) { return no_queues(); },
+                [this](ValidatorIndex /*index*/) { return recent; },
+                [this](const std::vector<PublicKey>& /*keys*/) { return look_up(); }};
     }
     Task<void> request(std::string path, std::string query) {
         net::ServerRequest message;
@@ -124,6 +132,9 @@ protected:
     ViewContext context;
     duties::RegistryEntry settings;
     FakeIncome income;
+    std::vector<duties::DutyOutcome> recent;
+    std::vector<beacon::Validator> on_chain;
+    std::size_t lookups{0};
     bool started{true};
     bool recording{true};
     bool urgent{false};
@@ -298,6 +309,97 @@ TEST_F(ValidatorPagesTest, History) {
     EXPECT_THAT(text("/validators/20000"), HasSubstr("Set --earnings-days"));
 }
 
+TEST_F(ValidatorPagesTest, AMissHasItsReason_FromTheRecordOrTheHistory) {
+    using duties::DutyKind;
+    using duties::DutyResult;
+    using duties::MissedReason;
+    const std::vector<ValidatorIndex> own{ValidatorIndex{20'000}};
+    recent = {{Slot{99}, DutyKind::kAttestation, DutyResult::kPending, own},
+              {Slot{80}, DutyKind::kEnvelope, DutyResult::kMissed, own, MissedReason::kPublishFailed},
+              {Slot{80}, DutyKind::kProposal, DutyResult::kDone, own},
+              {Slot{75}, DutyKind::kProposal, DutyResult::kDone, own, {}, "", {41'000'000'000'000'000, address_of(0xfe)}},
+              {Slot{70}, DutyKind::kAttestation, DutyResult::kMissed, own, MissedReason::kNoQuorum, "p2 is down"}};
+    recording = false;
+    const std::string page = text("/validators/20000");
+    for (const char* expected :
+         {"Its last recorded attestation was missed. Reason: too few protectors approved in time.", "1 missed, 1 pending",
+          "p2 is down", "payload missed no beacon node accepted", "proposed worth 0.041000 ETH, paid to 0xfefe"}) {
+        EXPECT_THAT(page, HasSubstr(expected));
+    }
+    EXPECT_THAT(get("/validators/20000", "form=text").body,
+                HasSubstr("attestation, 1 time, last in slot 70: too few protectors"));
+
+    recording = true;
+    ValidatorIncome history;
+    history.attestations = {{Epoch{1}}, {Epoch{0}}};
+    history.misses = {{Epoch{2}, std::nullopt, "attestation"}, {Epoch{1}, Slot{40}, "attestation", "too_few_nodes"}};
+    income.result = history;
+    EXPECT_THAT(text("/validators/20000"),
+                testing::AllOf(HasSubstr("Its last 3 recorded"), HasSubstr("ETH fewer beacon nodes than the threshold"),
+                               HasSubstr("ETH no reason was recorded")));
+    const Json::Value found = json("/validators/20000");
+    std::vector<std::string> reasons;
+    for (const Json::Value& miss : found["missed_duties"]) reasons.push_back(miss["reason"].asString());
+    EXPECT_THAT(reasons, ElementsAre("publish_failed", "no_quorum", "too_few_nodes"));
+    EXPECT_EQ(found["recent_duties"][3]["value_wei"], "41000000000000000");
+}
+
+TEST_F(ValidatorPagesTest, AnOutageIsEveryValidatorsState) {
+    rows.push_back(row_of(3, "pending_queued"));
+    rows[1].suspension = Suspension::kDoppelgangerCheck;
+    rows[2].suspension = Suspension::kHalted;
+    context.stake.by_status = {{"active_ongoing", 3}, {"pending_queued", 1}};
+    EXPECT_THAT(indices("status=not_signing"), ElementsAre("19998", "19999"));
+    healthcheck::StatusDocument status;
+    status.verdict.state = healthcheck::SigningState::kStopped;
+    status.problems = {{.code = health::ProblemCode::kNoFeeRecipient},
+                       {.code = health::ProblemCode::kNoQuorum, .effect = health::Effect::kStopped}};
+    context.outage = find_outage(status);
+    const std::string cause = title_of(status.problems[1]);
+    for (const char* path : {"/validators", "/validators/20000", "/validators/19999"}) {
+        EXPECT_THAT(get(path).body, HasSubstr("<div id=\"live\" data-mood=\"bad\"")) << path;
+        EXPECT_THAT(text(path),
+                    testing::AllOf(HasSubstr(cause), HasSubstr("not signing: no quorum"), Not(HasSubstr("doppelganger"))));
+    }
+    EXPECT_THAT(text("/validators"), testing::AllOf(HasSubstr("not signing 3"), HasSubstr("not signing: halted")));
+    EXPECT_THAT(indices("status=not_signing"), ElementsAre("19998", "19999", "20000"));
+    EXPECT_EQ(json("/validators/20000")["outage"]["code"], "no_quorum");
+
+    status.verdict.state = healthcheck::SigningState::kLosing;
+    context.outage = find_outage(status);
+    EXPECT_THAT(get("/validators/20000").body, HasSubstr("<div id=\"live\" data-mood=\"notice\""));
+    status.verdict.state = healthcheck::SigningState::kSomeStopped;
+    status.problems[1].code = health::ProblemCode::kHalted;
+    EXPECT_FALSE(find_outage(status)) << "another validator's halt says nothing about this one";
+}
+
+TEST_F(ValidatorPagesTest, ADisabledValidatorIsFoundByItsIndex) {
+    on_chain.push_back(*rows[1].chain);
+    rows[1].chain.reset();
+    rows[1].disabled = true;
+    EXPECT_EQ(get("/validators/19999", "queues=skip").status, 404);
+    EXPECT_THAT(text("/validators/19999"), HasSubstr("Validator 19999: Disabled"));
+    time.advance(seconds{100});
+    EXPECT_THAT(indices("q=19999"), ElementsAre("19999"));
+    EXPECT_EQ(lookups, 1U);
+}
+
+TEST_F(ValidatorPagesTest, AFinalSlashIsRedirected) {
+    EXPECT_EQ(net::find_header(get("/validators/20000/", "form=json").headers, "location"), "../20000?form=json");
+    EXPECT_EQ(net::find_header(get("/validators/").headers, "location"), "../validators");
+    EXPECT_EQ(get("/validators/x/").status, 400);
+}
+
+TEST_F(ValidatorPagesTest, ABrowserGetsAPageDuringTheStart) {
+    const page::PageFrame frame{"alpha", "holdfast-primary", page::Section::kValidators, true};
+    EXPECT_EQ(page::with_error_page(get("/validators/5"), frame).body, get("/validators/5").body);
+    started = false;
+    const net::HttpResponse response = page::with_error_page(get("/validators"), frame);
+    EXPECT_EQ(response.status, 503);
+    EXPECT_THAT(response.body, testing::AllOf(HasSubstr(">Earnings</a>"), HasSubstr("Reason: starting")));
+    EXPECT_TRUE(net::find_header(response.headers, "refresh"));
+}
+
 TEST_F(ValidatorPagesTest, ABurstOfRequestsIsPacedAndSharesOneList) {
     for (int i = 0; i < 300; ++i) tasks.spawn("request", request("/validators", "form=json"));
     time.advance(milliseconds{500});
@@ -324,7 +426,6 @@ TEST_F(ValidatorPagesTest, RequestsYieldToAttestationsForALimitedTime) {
 TEST_F(ValidatorPagesTest, AStandbysWaitIsNotTheValidatorsState) {
     rows = {row_of(0)};
     rows[0].suspension = Suspension::kDoppelgangerCheck;
-    context.suspended = 1;
     context.stake.by_status["active_ongoing"] = 1;
     EXPECT_THAT(text("/validators"), HasSubstr("1 not signing"));
     for (const auto& [other, note] :
@@ -347,7 +448,6 @@ TEST_F(ValidatorPagesTest, AHaltIsTheValidatorsStateOnAStandbyToo) {
     rows = {row_of(0), row_of(1)};
     rows[0].suspension = Suspension::kHalted;
     rows[1].suspension = Suspension::kDoppelgangerCheck;
-    context.suspended = 2;
     context.stake.by_status["active_ongoing"] = 2;
     context.other = OtherDuty::kOnDuty;
     EXPECT_THAT(text("/validators"), HasSubstr("not signing: halted"));
