@@ -14,6 +14,8 @@ namespace holdfast::cli {
 namespace {
 
 constexpr std::size_t kAnswerBytesMax = 16U << 20U;
+// A report of 100,000 validators.
+constexpr std::size_t kResponseBytesMax = 256U << 20U;
 constexpr int kOk = 200;
 constexpr int kUnhealthy = 503;
 constexpr int kNotFoundStatus = 404;
@@ -34,7 +36,10 @@ bool split(std::string& rest, std::string_view data, const std::function<bool(st
 Result<std::string> body_of(Result<net::HttpResponse> response) {
     HOLDFAST_TRY(net::HttpResponse answer, std::move(response));
     if (answer.status == kOk) return std::move(answer.body);
-    return failure(answer.status == kNotFoundStatus ? ErrorCode::kNotFound : ErrorCode::kRefused, response_message(answer));
+    Error error =
+        failure(answer.status == kNotFoundStatus ? ErrorCode::kNotFound : ErrorCode::kRefused, response_message(answer));
+    error.http_status = answer.status;
+    return error;
 }
 
 }  // namespace
@@ -43,7 +48,7 @@ InstanceClient::InstanceClient(InstanceAddress address) : address_{std::move(add
     net::HttpClientOptions options;
     options.tls = address_.tls;
     options.unix_socket = address_.socket;
-    options.response_bytes_max = kAnswerBytesMax;
+    options.response_bytes_max = kResponseBytesMax;
     http_ = net::make_http_client(loop_.executor(), clock_, std::move(options));
 }
 

@@ -168,6 +168,7 @@ int run_validators(const Words& words) {
     std::vector<std::pair<std::string, std::string>> groups{{"all", ""}};
     for (const healthcheck::StatusGroup group : healthcheck::kStatusGroups)
         groups.emplace_back(to_string(group), to_string(group));
+    groups.emplace_back("not_signing", "not_signing");
     set.choice({.name = "status", .help = "list only validators in this state", .in_file = false}, status, std::move(groups));
     set.toggle({.name = "json", .help = "print JSON", .in_file = false}, json);
     Words operands;

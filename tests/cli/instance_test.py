@@ -1,6 +1,7 @@
 """The operator's commands for the pair: status, failover, failback, pause, resume, drill; against instances that the test plays."""
 import json
 import os
+import pathlib
 import signal
 import subprocess
 import threading
@@ -79,6 +80,24 @@ class Found(InstanceTest):
                                 (["--socket", "x", "--url", "http://a"], "url: give --socket or --url"), (["now"], "now")):
             self.assertIn(sentence, self.holdfast("pause", *words, code=2), words)
         self.assertIn("json: give --json or --watch", self.holdfast("status", "--json", "--watch", "--socket", "x", code=2))
+
+
+class Report(InstanceTest):
+    def test_invalid_dates_and_validators(self) -> None:
+        empty, wrong = (pathlib.Path(self.run_.path(name)) for name in ("empty.txt", "wrong.txt"))
+        empty.write_text("# nobody\n")
+        wrong.write_text("12, 13\n0xab\n")
+        for words, message in ((["--from", "2027-02-30"], "from: expected a date in UTC"),
+                               (["--to", "2027-01-10"], "to: needs --from"),
+                               (["--from", "2027-01-11", "--to", "2027-01-10"], "before --from"),
+                               (["--from", "2027-01-11", "--epochs", "5"], "not both"),
+                               (["--json", "--csv"], "cannot be combined"),
+                               (["--svg", "12"], "always shows all validators"),
+                               (["alice"], "expected a validator index"),
+                               (["--validators-file", empty], "names no validator"),
+                               (["--validators-file", wrong], "line 2")):
+            with self.subTest(message):
+                self.assertIn(message, self.holdfast("report", *words, code=2))
 
 
 class Status(InstanceTest):

@@ -44,7 +44,7 @@ class Validators(RigTest):
         enabled = [one for one in self.on_chain if int(one["index"]) != DISABLED]
         expected = [(one["index"], one["validator"]["pubkey"], "active_ongoing", one["validator"]["withdrawal_credentials"],
                      *((OWN, True) if int(one["index"]) == WITH_OWN else (GENERAL, False))) for one in enabled]
-        expected.append((None, self.keys[DISABLED], "disabled", None, GENERAL, False))
+        expected.insert(DISABLED, (str(DISABLED), self.keys[DISABLED], "disabled", None, GENERAL, False))
         fields = ("index", "pubkey", "status", "withdrawal_credentials", "fee_recipient", "builder")
         for instance in self.pair.both:
             found = listing(instance)
@@ -54,6 +54,7 @@ class Validators(RigTest):
         self.assertRegex(self.primary.must("validators", "--search", OWN),
                          rf"(?m)^{WITH_OWN} +0x\S+ +active_ongoing +32\.0000 +0x[0-9a-f]{{40}} \(0x01\) +{OWN} +on .*\n\n1 matching, of 32")
         self.assertEqual([self.keys[DISABLED]], [row["pubkey"] for row in listing(self.primary, "--status", "disabled")["validators"]])
+        self.assertIn(f"Validator {DISABLED}: Disabled", self.primary.must("validators", str(DISABLED)))
         self.assertIn("no validator with the index 99", self.primary.command("validators", "99")[1])
         self.assertEqual(2, self.primary.command("validators", "0xab")[0])
 
@@ -89,6 +90,19 @@ class Validators(RigTest):
         wait_until(recorded, 3 * TIMEOUT, "the proposal and an attestation to be recorded")
         self.assertRegex(self.primary.must("validators", index), rf"(?s)Income, last .* ETH.*Epoch \d+ .*Slot {slot} ")
         self.assertIn("History is not recorded", self.secondary.must("validators", index))
+
+        # The keys are repeated, because a list of this length is posted.
+        customer = pathlib.Path(self.run_.path("customer.txt"))
+        customer.write_text("# a customer\n" + f"{self.keys[int(index)]}\n" * 2000)
+
+        def reported() -> dict[str, Any] | None:
+            report: dict[str, Any] = json.loads(self.primary.must("report", "--json", "--from", "2000-01-01", "--validators-file", customer))
+            return report if slot in [block["slot"] for block in report["blocks"]] else None
+        report = wait_until(reported, 3 * TIMEOUT, "the proposal's epoch to be complete")
+        self.assertEqual([index], [row["index"] for row in report["validators"]])
+        block = next(block for block in report["blocks"] if block["slot"] == slot)
+        self.assertEqual(OWN if int(index) == WITH_OWN else GENERAL, block["payee"])
+        self.assertIn("does not contain 99", self.primary.command("report", index, "99")[1])
 
     def test_a_slashed_validator(self) -> None:
         http_json.post(self.chain.admin + "/slash", {"validator": SLASHED, "by": "votes"})
