@@ -63,17 +63,19 @@ void read_validator_page(std::string_view html, std::uint64_t key, std::uint64_t
     if (mentions(html, R"(<div id="live" data-mood="good")"))
         reading.summaries.push_back({kPage, "The validators are working"});
     for (const auto& [epoch, result] : history_rows(html, "Attestations")) {
+        if (result == "pending" || result == "unknown") continue;
         reading.figures.push_back(
             single_duty(kPage, Counted::kAttestations, epoch * epoch_slots, epoch_slots, key, result != "missed"));
     }
     for (const auto& [slot, result] : history_rows(html, "Proposals")) {
+        if (result == "pending" || result == "unknown") continue;
         reading.figures.push_back(single_duty(kPage, Counted::kBlocks, slot, 1, key, result != "missed"));
-        if (result == "proposed")
+        if (result == "proposed" || result == "payload missed")
             reading.figures.push_back({.surface = kPage,
                                        .duty = Counted::kPayloads,
                                        .first_slot = slot,
                                        .last_slot = slot,
-                                       .missed = 0,
+                                       .missed = result == "proposed" ? 0 : 1,
                                        .key = key,
                                        .text = result});
     }
