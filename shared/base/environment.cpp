@@ -13,6 +13,7 @@
 #include <filesystem>
 
 #include "shared/base/assert.hpp"
+#include "shared/base/log_queue.hpp"
 #include "shared/base/real_clock.hpp"
 
 namespace holdfast {
@@ -82,6 +83,7 @@ Result<int> Environment::exec(const std::string& program, std::vector<std::strin
     argv.reserve(arguments.size() + 1);
     for (std::string& argument : arguments) argv.push_back(argument.data());
     argv.push_back(nullptr);
+    flush_log();
     ::execv(path.c_str(), argv.data());
     error.assign(errno, std::generic_category());
     return failure(ErrorCode::kIo, "cannot run " + path.string() + ": " + error.message());

@@ -1,12 +1,15 @@
 #include "shared/base/log.hpp"
 
+#include <pthread.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <cerrno>
 #include <chrono>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
@@ -17,6 +20,7 @@
 #include "shared/base/log_fields.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/log_lines.hpp"
+#include "shared/base/log_queue.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/text.hpp"
 
@@ -57,10 +61,21 @@ bool in_journal() {
     return kJournal;
 }
 
-// In one write, so that lines of several threads or processes do not mix. The journal strips its prefix.
-void write_line(LogLevel level, const std::string& text) {
-    const std::string line = (in_journal() ? journal_prefix(level) : "") + text;
+constexpr Duration kLogFlushPatience = std::chrono::seconds{1};
+constexpr Duration kLogBlockedAfter = std::chrono::seconds{10};
+
+// Never destroyed, because other threads may log while the process exits.
+std::atomic<LogQueue*> queue_of_process{nullptr};  // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
+
+// In one write, so that lines of several threads or processes do not mix.
+void write_line(std::string line) {
+    if (LogQueue* queue = process_log_queue()) return queue->push(STDERR_FILENO, std::move(line));
     std::fwrite(line.data(), 1, line.size(), stderr);
+}
+
+// The journal strips the prefix.
+std::string with_priority(LogLevel level, const std::string& text) {
+    return (in_journal() ? journal_prefix(level) : "") + text;
 }
 
 void write_field(JsonWriter& json, const LogField& field) {
@@ -73,8 +88,8 @@ void write_field(JsonWriter& json, const LogField& field) {
     }
 }
 
-void write_json_line(LogLevel level, std::string_view program, std::string_view message,
-                     std::span<const LogField> fields = {}) {
+std::string json_line(LogLevel level, std::string_view program, std::string_view message,
+                      std::span<const LogField> fields = {}) {
     JsonWriter json;
     json.object([&] {
         json.member("time", current_environment().now());
@@ -83,7 +98,7 @@ void write_json_line(LogLevel level, std::string_view program, std::string_view 
         json.member("msg", message);
         for (const LogField& field : fields) write_field(json, field);
     });
-    write_line(level, json_without_controls(json.take_line()));
+    return with_priority(level, json_without_controls(json.take_line()));
 }
 
 // "2026-01-02 03:04:05.678 info  ", in local time.
@@ -97,6 +112,22 @@ std::string time_and_level(LogLevel level) {
     return fmt::format("{}.{:03} {:<5} ", text.data(), ms % 1000, level == LogLevel::kWarn ? "warning" : level_name(level));
 }
 
+std::string format_line(LogLevel level, std::string_view message, std::span<const LogField> fields) {
+    // Much of what is told comes from files and programs of others: none of it can make a line of its own, or move a cursor.
+    std::string line = abridged(message);
+    std::ranges::replace_if(
+        line, [](unsigned char c) { return c < 0x20 || c == 0x7F; }, ' ');
+    line = without_controls(line);
+    if (log_format() == LogFormat::kJson) return json_line(level, program_invocation_short_name, line, fields);
+    return with_priority(level, (in_journal() ? "" : time_and_level(level)) + line + "\n");
+}
+
+// The default action follows, because the handler is reset on entry.
+void flush_log_and_abort(int number) {
+    flush_log();
+    static_cast<void>(std::raise(number));
+}
+
 }  // namespace
 
 LogFormat& log_format() { return current_environment().log_format(); }
@@ -107,7 +138,7 @@ void report_error(std::string_view program, std::string_view message) {
         return;
     }
     std::istringstream lines{abridged(message)};
-    for (std::string line; std::getline(lines, line);) write_json_line(LogLevel::kError, program, line);
+    for (std::string line; std::getline(lines, line);) write_line(json_line(LogLevel::kError, program, line));
 }
 
 void report_errors(std::string_view program, const std::vector<std::string>& messages) {
@@ -124,14 +155,40 @@ bool log_enabled(LogLevel level) { return level >= current_environment().log_lev
 void log_line(LogLevel level, const std::string& text) { log_with_fields(level, text, {}); }
 
 void log_with_fields(LogLevel level, std::string_view message, std::span<const LogField> fields) {
-    if (!log_enabled(level)) return;
-    // Much of what is told comes from files and programs of others: none of it can make a line of its own, or move a cursor.
-    std::string line = abridged(message);
-    std::ranges::replace_if(
-        line, [](unsigned char c) { return c < 0x20 || c == 0x7F; }, ' ');
-    line = without_controls(line);
-    if (log_format() == LogFormat::kJson) return write_json_line(level, program_invocation_short_name, line, fields);
-    write_line(level, (in_journal() ? "" : time_and_level(level)) + line + "\n");
+    if (log_enabled(level)) write_line(format_line(level, message, fields));
+}
+
+void start_log_queue() {
+    LogQueueOptions options;
+    const char* limit = std::getenv(kLogBytesMaxVariable);  // NOLINT(concurrency-mt-unsafe): nobody changes it
+    if (limit != nullptr) options.file_bytes_max = std::strtoull(limit, nullptr, 10);
+    options.describe_dropped = [](std::uint64_t count) {
+        return format_line(LogLevel::kWarn, "Dropped " + count_text(count, "log line") + " while the log could not be written",
+                           {});
+    };
+    queue_of_process = new LogQueue{std::move(options)};
+    ::pthread_atfork(nullptr, nullptr, [] { queue_of_process = nullptr; });
+    static_cast<void>(std::atexit(&flush_log));
+    struct sigaction on_abort {};
+    on_abort.sa_handler = &flush_log_and_abort;
+    on_abort.sa_flags = static_cast<int>(SA_RESETHAND);
+    ::sigaction(SIGABRT, &on_abort, nullptr);
+}
+
+LogQueue* process_log_queue() { return queue_of_process; }
+
+void flush_log() {
+    if (const LogQueue* queue = process_log_queue()) queue->flush(kLogFlushPatience);
+}
+
+std::uint64_t dropped_log_lines() {
+    const LogQueue* queue = process_log_queue();
+    return queue == nullptr ? 0 : queue->dropped();
+}
+
+std::string log_problem() {
+    const LogQueue* queue = process_log_queue();
+    return queue == nullptr ? "" : queue->problem(kLogBlockedAfter);
 }
 
 void log_error_lines(const std::string& text) {

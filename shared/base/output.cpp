@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include "shared/base/log_queue.hpp"
 #include "shared/base/text.hpp"
 
 namespace holdfast {
@@ -13,6 +14,7 @@ namespace holdfast {
 namespace {
 
 void write_now(std::FILE* stream, std::string_view text) {
+    if (LogQueue* queue = process_log_queue()) return queue->push(::fileno(stream), std::string{text});
     // output_failed() reports a failure.
     static_cast<void>(std::fwrite(text.data(), 1, text.size(), stream));
     static_cast<void>(std::fflush(stream));

@@ -11,6 +11,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/service_process.hpp"
 
 namespace holdfast {
 
@@ -30,6 +31,7 @@ int program_main(const char* name, int argc, char** argv,
     }
     auto& options = std::get<Options>(parsed);
     init_logging(options.log_level);
+    begin_service();
     return run(std::move(options));
 }
 

@@ -5,6 +5,7 @@
 #include "shared/base/event_loop.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_lines.hpp"
+#include "shared/base/service_process.hpp"
 #include "shared/base/systemd.hpp"
 
 namespace holdfast {
@@ -12,6 +13,7 @@ namespace holdfast {
 namespace {
 
 constexpr Duration kWatchdogPause = std::chrono::seconds{1};
+constexpr Duration kServiceExitTime = std::chrono::seconds{30};
 
 }  // namespace
 
@@ -56,6 +58,7 @@ Task<void> ServiceLifecycle::stop_on_signal() {
     stopping_ = true;
     log_info("Stopping");
     notify_stopping();
+    limit_exit_time(kServiceExitTime, kExitFailed);
     if (steps_.on_stop) steps_.on_stop();
     startup_.cancel();
     stop_requested_.notify_all();
