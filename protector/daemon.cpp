@@ -11,12 +11,14 @@
 #include "shared/base/log_format.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/random.hpp"
+#include "shared/base/service_process.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/net/listener_limits.hpp"
 #include "shared/protection/admin/link_probe.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/quorum_tally.hpp"
+#include "shared/protection/reports/disk_header.hpp"
 #include "shared/protection/reports/error_message.hpp"
 #include "shared/protection/rules.hpp"
 
@@ -27,6 +29,9 @@ namespace {
 using Start = StoreOptions::Start;
 
 constexpr Duration kStopTime = std::chrono::seconds{3};
+constexpr Duration kProtectorExitTime = std::chrono::seconds{30};
+// Shorter than the delay of the problems that the disk can cause.
+constexpr Duration kProtectorDiskTestInterval = std::chrono::seconds{15};
 constexpr Duration kMaintenancePause = std::chrono::seconds{1};
 
 int complain(const Error& error, int code) {
@@ -81,7 +86,7 @@ int Daemon::run() {
         return complain(listening.error(), wrong_files ? kExitUsage : kExitFailed);
     }
     options_.data_directory = database_directory(options_.data_directory);
-    certificate_sync_.load(options_.data_directory);
+    certificate_sync_.load({&files_, options_.data_directory});
     if (options_.bootstrap && !holds_database(options_.data_directory)) {
         SystemRandom random;
         bootstrap_.emplace(clock_, *http_, options_.cluster, options_.node_id, std::to_string(random.next()));
@@ -132,6 +137,7 @@ Result<void> Daemon::start(std::optional<protection::RejoinPlan> plan) {
     store.alive_every = std::min(store.alive_every, slots * options_.cluster.chain.slot_duration / 8);
     store.clock = &clock_;
     store.wake_writer = current_environment().disk_writer(loop_.executor(), [this] { store_->write_pending(); });
+    store.waits_for_disk = !store.wake_writer;
     store.on_decided = watch_decisions(metrics_, clock_);
     HOLDFAST_TRY(StoredDisputes disputes, load_disputes(options_.data_directory));
     HOLDFAST_TRY(StoredHalts halts, load_halts(options_.data_directory));
@@ -155,6 +161,7 @@ void Daemon::serve() {
     peers_->start(background_);
     following_->start(background_);
     background_.spawn("maintenance", maintain());
+    background_.spawn("state files", files_.watch(options_.data_directory, kProtectorDiskTestInterval));
     background_.spawn("database files", watch_files(DatabaseFiles{options_.data_directory}));
     background_.spawn("certificates", certificates_.run(clock_));
     background_.spawn("reload", reload_on_signal());
@@ -186,6 +193,7 @@ Task<void> Daemon::live() {
     main_.spawn("signal", wait_for_signal());
     while (!exit_code_) co_await ended_.wait();
     notify_stopping();
+    limit_exit_time(kProtectorExitTime, kExitFailed);
     background_.cancel();
     stop_signal_.cancel();
     reload_signal_.cancel();
@@ -198,6 +206,7 @@ Task<void> Daemon::live() {
         co_await protection::announce_shutdown(clock_, *http_, std::move(cluster), std::move(program));
     }
     co_await background_.join();
+    co_await files_.finish(clock_.steady() + kStopTime);
 }
 
 Task<void> Daemon::wait_for_signal() {
@@ -262,12 +271,12 @@ Task<void> Daemon::maintain() {
     }
 }
 
-// On a worker, because stat() can block on a network file system. maintain() logs the change of state.
+// On another thread, because stat() can block on a network file system. maintain() logs the change of state.
 Task<void> Daemon::watch_files(DatabaseFiles files) {
     for (;;) {
         co_await sleep_until(clock_, next_aligned_tick(clock_.steady(), kMaintenancePause));
         auto work = [files] { return files.find_lost(); };
-        const std::string lost = co_await workers_.run(std::move(work));
+        const std::string lost = co_await files_.reader().run(std::move(work));
         membership_->set_lost_file(lost);
     }
 }
@@ -293,6 +302,14 @@ net::HttpResponse Daemon::readiness() const {
     return net::make_response(ready ? 200 : 503, "text/plain", text + "\n");
 }
 
+DiskFault Daemon::disk_fault() const {
+    // Files that were deleted or moved are no fault of the disk.
+    if (!membership_ || membership_->has_lost_file()) return DiskFault::kNone;
+    if (const DiskFault tested = files_.state().fault; tested != DiskFault::kNone) return tested;
+    const bool is_stalled = store_->busy_for() > StateFiles::kOverdueAfter || membership_->state() == protection::kStateStalled;
+    return is_stalled ? DiskFault::kSlow : DiskFault::kNone;
+}
+
 page::Content Daemon::make_page() const {
     if (!service_) return starting_page(options_.node_id, waiting_detail());
     return protector_page({service_->status(), service_->heard(), peers_->seen(), options_.cluster.quorum, clock_.now()});
@@ -306,7 +323,7 @@ Task<net::Reply> Daemon::published_certificates() {
             const Result<std::string> text = read_file(file.string(), kPublishedBytesMax);
             return text ? text.value() : std::string{};
         };
-    const std::string text = co_await workers_.run(std::move(read));
+    const std::string text = co_await files_.reader().run(std::move(read));
     if (text.empty()) co_return net::make_error(404, "no renewed certificates are published here");
     co_return net::make_response(200, "application/x-pem-file", text);
 }
@@ -327,6 +344,8 @@ Task<net::Reply> Daemon::answer(net::ServerRequest request) {
     }
     auto* response = std::get_if<net::HttpResponse>(&reply);
     if (bootstrap_ && response != nullptr) bootstrap_->annotate(headers, has_database, *response);
+    if (const DiskFault fault = disk_fault(); fault != DiskFault::kNone && response != nullptr)
+        response->headers.push_back({std::string{protection::kDiskHeader}, std::string{protection::disk_header_value(fault)}});
     co_return reply;
 }
 

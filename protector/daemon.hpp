@@ -18,6 +18,7 @@
 #include "shared/base/metrics.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/net/certificate_watch.hpp"
@@ -40,10 +41,11 @@ private:
     EventLoop loop_;
     Clock& clock_{loop_.clock()};
     WorkerPool workers_{2};  // so that one import holds up no large JSON
+    StateFiles files_{loop_.executor(), clock_};
     Metrics metrics_;
     Refusals refusals_{metrics_};
     net::CertificateWatch certificates_;
-    protection::CertificateSync certificate_sync_{loop_.executor(), clock_, workers_, options_.tls};
+    protection::CertificateSync certificate_sync_{loop_.executor(), clock_, options_.tls};
     std::unique_ptr<net::HttpClient> http_;
     std::unique_ptr<Store> store_;
     std::optional<Membership> membership_;
@@ -74,6 +76,7 @@ private:
     // Why there is no database yet.
     [[nodiscard]] std::string waiting_detail() const;
     [[nodiscard]] net::HttpResponse readiness() const;
+    [[nodiscard]] DiskFault disk_fault() const;
 
     Task<void> live();
     Task<void> bootstrap();

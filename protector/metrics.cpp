@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "shared/base/log.hpp"
+#include "shared/base/log_queue.hpp"
 
 namespace holdfast::protector {
 
@@ -39,6 +40,7 @@ public:
         const StoreCounts counts = store_.counts();
         for (const auto& [counter, field] : counters_) counter.add(static_cast<double>(counts.*field) - counter.value());
         for (const auto& [gauge, field] : gauges_) gauge.set(static_cast<double>(counts.*field));
+        dropped_lines_.add(static_cast<double>(dropped_log_lines()) - dropped_lines_.value());
         generation_.set(static_cast<double>(store_.facts().tenure.generation));
         incarnation_.set(static_cast<double>(store_.position().incarnation));
         sequence_.set(static_cast<double>(store_.position().sequence));
@@ -54,6 +56,8 @@ private:
     const Membership& membership_;
     std::vector<std::pair<Counter, Field>> counters_;
     std::vector<std::pair<Gauge, Field>> gauges_;
+    Counter dropped_lines_{
+        metrics_.counter(named("log_lines_dropped_total"), "Log lines that were dropped because the log could not be written")};
     Gauge generation_{metrics_.gauge(named("generation"), "Generation in force")};
     Gauge incarnation_{
         metrics_.gauge(named("position_incarnation"), "Times this protector's database was created, by --init or --rejoin")};

@@ -10,7 +10,9 @@
 
 #include "shared/base/assert.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/log_queue.hpp"
 #include "shared/base/notifier.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/base/text.hpp"
 
 namespace holdfast::protector {
@@ -31,11 +33,6 @@ namespace {
 constexpr std::size_t kLargeStep = 8;
 constexpr Duration kQuiet = std::chrono::milliseconds{2};
 
-[[noreturn]] void die(const Error& error) {
-    log_error("Exiting without a response, because the state of the disk is unknown: {}", error.message);
-    std::_Exit(1);
-}
-
 protection::Bound highest_bound_in(const Ledger& ledger) {
     protection::Bound highest;
     for (const Validator& validator : ledger.validators()) highest = std::max(highest, validator.record.bound);
@@ -46,10 +43,6 @@ protection::Bound highest_bound_in(const Ledger& ledger) {
 bool may_change_bounds(const Command& command) {
     return !std::holds_alternative<AttestationBatch>(command) && !std::holds_alternative<BlockBatch>(command) &&
            !std::holds_alternative<SeenCommand>(command) && !std::holds_alternative<AcquireCommand>(command);
-}
-
-void must(const Result<void>& done) {
-    if (!done) die(done.error());
 }
 
 }  // namespace
@@ -91,6 +84,7 @@ Store::Store(StoreOptions options, Executor executor, Database database, Ledger 
     clusters_ = database_.clusters();
     fold_everything();
     publish(counts, false);
+    waits_before_exit_ = options_.waits_for_disk;
     if (!options_.wake_writer) writer_ = std::thread{[this] { write(); }};
 }
 
@@ -123,6 +117,16 @@ Task<Applied> Store::apply(Command command) {
     waiting->asked = now();
     co_await run(waiting);
     co_return std::move(waiting->applied);
+}
+
+void Store::must(const Result<void>& done) const {
+    if (done) return;
+    log_error("Exiting without a response{}, because the state of the disk is unknown: {}",
+              waits_before_exit_ ? " once the disk can be written again" : "", done.error().message);
+    // A restart would fail until then. Meanwhile the protector is stalled, and can tell the instances why.
+    if (waits_before_exit_) wait_until_writable(options_.directory);
+    flush_log();
+    std::_Exit(1);
 }
 
 void Store::write_clusters(const protection::MembershipChange::Memory& clusters) { must(database_.keep(clusters)); }

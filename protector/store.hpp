@@ -47,6 +47,8 @@ struct StoreOptions {
     std::function<void(const DecisionTimes&)> on_decided{};
     // For simulations: no writer thread is started. This is called whenever there is work, and the owner calls write_pending().
     std::function<void()> wake_writer{};
+    // After a failed write, the process ends only once the directory can be written again. Not with `wake_writer`.
+    bool waits_for_disk{false};
 };
 
 // Verdicts since the start, by key, and what they cost.
@@ -143,6 +145,7 @@ private:
     Ledger::Facts facts_;
     protection::MembershipChange::Memory clusters_;
 
+    bool waits_before_exit_{false};  // not while the store is opened
     std::thread writer_;
 
     Store(StoreOptions options, Executor executor, Database database, Ledger ledger);
@@ -152,6 +155,7 @@ private:
     template <class Answer>
     Task<Answer> read(std::function<Answer()> look);
 
+    void must(const Result<void>& done) const;
     void wake_writer();
     void write();
     void write_once(Group& group, bool maintenance);

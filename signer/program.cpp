@@ -64,7 +64,7 @@ Program::Program(Options options)
       keys_{loop_.executor(), clock_, workers_, source_of(options_), signing::arithmetic_for(options_.unaudited_arithmetic)},
       access_{options_.users_file, options_.server_tls.has_value(), options_.allowed_hosts},
       decoder_{options_.chain},
-      certificate_sync_{loop_.executor(), clock_, workers_, watched(options_)},
+      certificate_sync_{loop_.executor(), clock_, watched(options_)},
       http_{net::make_http_client(loop_.executor(), clock_, client_options(options_, certificate_sync_))},
       cluster_certificates_{watched(options_), metrics_, "holdfast_signer", [] { return Result<void>{success()}; }},
       server_certificates_{watched_server(options_), metrics_, "holdfast_signer_server",

@@ -17,6 +17,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/service_process.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/base/text.hpp"
@@ -255,6 +256,7 @@ int run_single_service(const Words& words) {
     RunOptions options;
     if (const auto early = read_run_options(words, process_environment(), options)) return *early;
     init_logging(options.log_level);
+    begin_service();
     for (const std::string& name : options.unknown_variables)
         log_warn("Ignoring the environment variable {}: no such option", name);
     const int code = run_installation(loop, signals, options);

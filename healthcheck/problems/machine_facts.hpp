@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "healthcheck/clean_shutdowns.hpp"
+#include "shared/base/disk_state.hpp"
 #include "shared/base/time.hpp"
 
 namespace holdfast::healthcheck {
@@ -65,7 +66,8 @@ struct MachineFacts {
     std::string unsafe_fee_recipient{};  // names one whose fees are lost, and why
     std::string unloaded_edit{};         // describes an edited fee recipient that needs a restart
     std::vector<std::string> readable_secrets{};
-    std::string disk_error{};
+    DiskState disk{};
+    std::string log_error{};
     Growth growth{Growth::kNone};
     bool awaits_replacement{false};   // `setup replace` has begun here, and the new machine has not connected
     bool lacks_notifications{false};  // these two are false if the operator has other monitoring

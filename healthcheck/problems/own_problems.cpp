@@ -6,6 +6,7 @@
 
 #include "healthcheck/other_instance.hpp"
 #include "healthcheck/problems/deadline.hpp"
+#include "healthcheck/problems/disk_problems.hpp"
 #include "shared/base/text.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/health/problems.hpp"
@@ -294,7 +295,10 @@ private:
     }
 
     void add_setup() {
-        if (!facts_.disk_error.empty()) add(Code::kDiskFull, facts_.disk_error);
+        // No check runs during the start.
+        if (facts_.disk.fault != DiskFault::kNone && find_failing(status_.health.checks, Check::kDataDir) == nullptr)
+            add(disk_problem_code(facts_.disk.fault), facts_.disk.detail);
+        if (!facts_.log_error.empty()) add(Code::kLogBlocked, facts_.log_error);
         if (facts_.growth != MachineFacts::Growth::kNone) {
             Problem& growth = add(Code::kGrowthUnfinished);
             growth.planned = facts_.growth == MachineFacts::Growth::kRunning;
@@ -335,6 +339,31 @@ private:
         wait.planned = wait.code == Code::kProtectorWaits && !is_long;
     }
 
+    // The check `protectors` passes while they respond to heartbeats, however late they approve. Only requests on duty show
+    // that.
+    [[nodiscard]] bool approvals_are_late() const {
+        const auto in_time = [](const protection::MemberStatus& member) { return member.decides() && !member.unresponsive; };
+        return status_.health.on_duty && std::ranges::any_of(status_.protectors, &protection::MemberStatus::unresponsive) &&
+               std::cmp_less(std::ranges::count_if(status_.protectors, in_time), status_.quorum);
+    }
+
+    void add_protector_disks() {
+        const bool is_late = approvals_are_late();
+        if (is_late && std::ranges::count(problems_, Code::kNoQuorum, &Problem::code) == 0) {
+            Problem& problem = add(Code::kNoQuorum, "requests for approval time out");
+            problem.machine = own_machine_of(status_);
+            problem.failing = true;
+        }
+        for (const protection::MemberStatus& member : status_.protectors) {
+            // A disk can be too slow for a duty, and still fast enough for the protector's own test.
+            const bool is_too_slow = is_late && member.unresponsive && member.disk == DiskFault::kNone;
+            const DiskFault fault = is_too_slow ? DiskFault::kSlow : member.disk;
+            if (fault == DiskFault::kNone) continue;
+            problems_.push_back(protector_disk_problem(member.name, fault, status_.machines.machine_of(member.name),
+                                                       status_.protectors.size() == 1));
+        }
+    }
+
     void add_protectors() {
         for (Problem& problem : find_protector_problems(status_.protectors, status_.quorum, status_.now, status_.machines)) {
             const auto& member = *std::ranges::find(status_.protectors, problem.subject, &protection::MemberStatus::name);
@@ -348,12 +377,16 @@ private:
             problem.rebooting = shutdown != facts_.shutdowns.protectors.end() && is_rebooting(shutdown->second, status_.now);
             problems_.push_back(std::move(problem));
         }
+        add_protector_disks();
     }
 };
 
 std::optional<Code> fault_of(const protection::MemberStatus& member, bool others_have_spare) {
     if (member.unsupported_release) return Code::kUnsupportedRelease;
     if (member.votes() && member.slow_clock) return Code::kProtectorClockWrong;
+    // A request that times out at its disk leaves it unreachable until the next heartbeat.
+    if (member.disk != DiskFault::kNone && (member.unresponsive || !member.decides()))
+        return others_have_spare ? Code::kExtraProtectorDown : Code::kProtectorUnavailable;
     if (member.votes()) return member.dissents ? std::optional{Code::kProtectorWouldRefuse} : std::nullopt;
     if (member.decides() && (member.attests_from || member.proposes_from)) return Code::kProtectorWaits;
     if (others_have_spare) return Code::kExtraProtectorDown;

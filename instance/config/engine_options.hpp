@@ -8,9 +8,10 @@
 
 namespace holdfast::instance {
 
-// `workers` must outlive the engine.
+// `workers` and `files` must outlive the engine.
 [[nodiscard]] inline validator::EngineOptions engine_options(const Settings& settings,
-                                                             const duties::ValidatorRegistry& registry, WorkerPool& workers) {
+                                                             const duties::ValidatorRegistry& registry, WorkerPool& workers,
+                                                             StateFiles& files) {
     validator::EngineOptions options;
     options.proposal.nodes = settings.proposal_node_indices();
     options.proposal.cutoff = settings.block_cutoff;
@@ -18,8 +19,8 @@ namespace holdfast::instance {
     // A secondary clears this once it has polled the primary. A primary never learns the secondary's fee recipients.
     options.proposers.prepare_on_duty_only = true;
     options.proposal.workers = &workers;
-    options.data_dir = settings.data_dir;
-    options.fee_recipients_dir = settings.data_dir.empty() ? settings.cluster_node : settings.data_dir;
+    options.data_dir = {&files, settings.data_dir};
+    options.fee_recipients_dir = {&files, settings.data_dir.empty() ? settings.cluster_node : settings.data_dir};
     options.safety.doppelganger.enabled = settings.watches_for_doppelgangers();
     options.safety.doppelganger.check_gaps = settings.doppelganger_checks_gaps;
     options.safety.slashing.on_slashing = settings.on_slashing;

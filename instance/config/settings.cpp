@@ -9,7 +9,6 @@
 #include <system_error>
 
 #include "healthcheck/drift.hpp"
-#include "instance/config/data_dir_check.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/types.hpp"
@@ -329,9 +328,10 @@ std::vector<std::string> find_risks(const Settings& settings) {
                         ", so anyone on that network can read its token and keystore passwords; put it behind an https "
                         "proxy, or keep it on loopback");
     }
-    if (!settings.data_dir.empty()) {
-        const validator::HealthCheck writable = data_dir_check(settings.data_dir);
-        if (!writable.ok) risks.push_back(writable.detail);
+    if (!settings.data_dir.empty() && ::access(settings.data_dir.c_str(), W_OK) != 0) {
+        risks.push_back("cannot write to the data-dir " + settings.data_dir +
+                        ": duties continue, but Keymanager API changes fail and a restart forgets a pause; check its owner and "
+                        "its mount");
     }
     // --check opens none.
     if (!settings.check && settings.control_socket_path().empty() && settings.control_socket.empty()) {

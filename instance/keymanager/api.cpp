@@ -158,10 +158,10 @@ Task<net::Reply> Api::answer(net::ServerRequest request) {
 // The file is read for each request, so that a new token takes effect immediately.
 Task<std::optional<HttpResponse>> Api::refuse(const net::ServerRequest& request) {
     if (token_file_.empty()) co_return refuse_web_page(request);
-    auto read = [file = token_file_] { return std::optional{read_token(file)}; };
-    const std::optional<Result<std::string>> token = co_await workers_.run(std::move(read));
-    if (!*token) co_return make_error(500, "cannot read the token: " + token->error().message);
-    co_return reject_without_token(token->value(), request);
+    auto read = [file = token_file_] { return read_token(file); };
+    const Result<std::string> token = co_await manager_.dependencies().disk.reader().try_run(std::move(read));
+    if (!token) co_return make_error(500, "cannot read the token: " + token.error().message);
+    co_return reject_without_token(token.value(), request);
 }
 
 HttpResponse Api::list_keystores() const {

@@ -46,7 +46,7 @@ Task<Result<void>> KeySync::begin(bool listens) {
         HOLDFAST_CO_TRY(saved);
     }
     auto load = [store = manager_.files().folder()] { return load_or_create_key(store); };
-    Result<std::shared_ptr<const PairingKey>> key = co_await deps.workers.run(std::move(load));
+    Result<std::shared_ptr<const PairingKey>> key = co_await deps.disk.reader().try_run(std::move(load));
     if (!key) co_return key.error();
     key_ = std::move(key).value();
     co_return success();
@@ -72,19 +72,22 @@ Result<KeySync::Envelope> KeySync::parse(const PairingKey& own, const std::strin
 Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token, bool is_response) {
     if (!key_) co_return no_pairing_key();
     const ManagerDependencies& deps = manager_.dependencies();
-    auto work = [key = key_, text = std::move(text), store = manager_.files().folder()] {
-        return std::pair{parse(*key, text), approved_pairing_keys(store)};
+    auto work = [key = key_, text = std::move(text)] { return parse(*key, text); };
+    Result<Envelope> envelope = co_await deps.workers.run(std::move(work));
+    if (!envelope) co_return note_unsupported(envelope.error());
+    auto read = [store = manager_.files().folder()]() -> Result<std::vector<std::string>> {
+        return approved_pairing_keys(store);
     };
-    std::pair<Result<Envelope>, std::vector<std::string>> read = co_await deps.workers.run(std::move(work));
-    if (!read.first) co_return note_unsupported(read.first.error());
-    Contact& sender = read.first.value().sender;
+    const Result<std::vector<std::string>> approved = co_await deps.disk.reader().try_run(std::move(read));
+    Contact& sender = envelope.value().sender;
     sender.has_token = has_token;
     sender.is_configured = is_response;
     if (sender.name == deps.instance) {
         co_return failure(ErrorCode::kRefused,
                           "both instances are named " + sender.name + "; set a different --instance on each");
     }
-    const bool is_approved = std::ranges::find(read.second, sender.key) != read.second.end();
+    // A paired instance needs no approval, so its messages are accepted while the disk hangs.
+    const bool is_approved = approved && std::ranges::count(approved.value(), sender.key) > 0;
     const PairingFacts facts{is_approved ? sender.key : "", deps.retired, unix_seconds_of(deps.clock.now())};
     const Admission admission = admit(manager_.key_registry(), sender, facts);
     if (admission == Admission::kRefuse) {
@@ -100,7 +103,7 @@ Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token, 
     Contact admitted = sender;
     const Result<void> recorded = co_await record(std::move(admitted), admission);
     HOLDFAST_CO_TRY(recorded);
-    co_return std::move(read.first);
+    co_return envelope;
 }
 
 Task<Result<void>> KeySync::record(Contact sender, Admission admission) {
@@ -112,11 +115,11 @@ Task<Result<void>> KeySync::record(Contact sender, Admission admission) {
     if (!saved) co_return saved;
     log_info("Paired with {}, whose pairing key is {}", sender.name, sender.key);
     refusal_.clear();
-    auto clean = [store = manager_.files().folder(), key = sender.key] {
+    auto clean = [store = manager_.files().folder(), key = sender.key]() -> Result<void> {
         end_pairing_approval(store, key);
-        return true;
+        return success();
     };
-    co_await manager_.dependencies().workers.run(std::move(clean));
+    co_await manager_.dependencies().disk.writer().try_run(std::move(clean));
     co_return success();
 }
 

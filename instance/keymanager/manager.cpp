@@ -128,18 +128,22 @@ void Manager::notify_changed(bool keys, bool choices) {
     changed_.notify_all();
 }
 
+void Manager::store_registry() {
+    const auto text = std::make_shared<const std::string>(key_registry_.render());
+    deps_.disk.store(files_.folder().string(), [files = files_, text] { return files.save_registry(*text); });
+}
+
 // Renders the rows only after taking the lock, so that the last write contains every change.
 Task<Result<void>> Manager::save() {
     unsaved_ = true;
     while (saving_.locked) co_await saving_.released.wait();
     const TaskLock lock{saving_};
     const std::uint64_t changes = key_registry_.changes();
-    auto write = [files = files_, text = key_registry_.render()] {
-        return std::optional<Result<void>>{files.save_registry(text)};
-    };
-    const std::optional<Result<void>> written = co_await deps_.workers.run(std::move(write));
-    if (*written && changes == key_registry_.changes()) unsaved_ = false;
-    co_return *written;
+    store_registry();
+    std::string folder = files_.folder().string();
+    Result<void> written = co_await deps_.disk.flush(std::move(folder));
+    if (written && changes == key_registry_.changes()) unsaved_ = false;
+    co_return written;
 }
 
 Task<void> Manager::decrypt_one(WorkerPool& workers, std::shared_ptr<Decryption> decryption, std::size_t which) {
@@ -189,16 +193,12 @@ Task<Manager::Enrolment> Manager::enrol(std::vector<PublicKey> keys, std::vector
 }
 
 Task<Result<void>> Manager::store(std::shared_ptr<Decryption> decryption, std::vector<std::size_t> which) {
-    auto work = [files = files_, decryption, which = std::move(which)] {
-        for (const std::size_t i : which) {
-            const DecryptedKey& opened = decryption->opened[i]->value();
-            const Result<void> stored = files.store(opened.secret, opened.key);
-            if (!stored) return std::optional<Result<void>>{stored};
-        }
-        return std::optional<Result<void>>{success()};
-    };
-    const std::optional<Result<void>> stored = co_await deps_.workers.run(std::move(work));
-    co_return *stored;
+    const std::size_t count = which.size();
+    return deps_.disk.writer().try_each(
+        count, [files = files_, decryption = std::move(decryption), which = std::move(which)](std::size_t i) {
+            const DecryptedKey& opened = decryption->opened[which[i]]->value();
+            return files.store(opened.secret, opened.key);
+        });
 }
 
 // Writes the rows last: a keystore without a row does not sign.
@@ -220,6 +220,8 @@ Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vec
     } else {
         for (const PublicKey& key : loaded.keys)
             key_registry_.put(key, KeyRow{KeyState::kGone, false, {}, {}, {}}, deps_.clock.now());
+        // Otherwise the write could succeed later, and a restart would sign with keys whose import was refused.
+        store_registry();
     }
     notify_changed(true, true);
     co_return saved;
@@ -444,15 +446,9 @@ Task<Result<std::string>> Manager::stop_signing(std::vector<PublicKey> keys) {
 }
 
 Task<Result<void>> Manager::erase_keys(std::vector<PublicKey> keys) {
-    auto work = [files = files_, keys] {
-        for (const PublicKey& key : keys) {
-            const Result<void> removed = files.remove(key);
-            if (!removed) return std::optional<Result<void>>{removed};
-        }
-        return std::optional<Result<void>>{success()};
-    };
-    const std::optional<Result<void>> removed = co_await deps_.workers.run(std::move(work));
-    HOLDFAST_CO_TRY(*removed);
+    std::function<Result<void>(std::size_t)> work = [files = files_, keys](std::size_t i) { return files.remove(keys[i]); };
+    const Result<void> removed = co_await deps_.disk.writer().try_each(keys.size(), std::move(work));
+    HOLDFAST_CO_TRY(removed);
     for (const PublicKey& key : keys) {
         KeyRow row = *key_registry_.find(key);
         row.state = KeyState::kGone;

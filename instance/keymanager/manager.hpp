@@ -19,6 +19,7 @@
 #include "instance/alarms/announced_fees.hpp"
 #include "instance/keymanager/protectors.hpp"
 #include "shared/base/notifier.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/base/time.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/signing/keymanager/followed_sources.hpp"
@@ -66,6 +67,7 @@ struct ManagerHooks {
 struct ManagerDependencies {
     Clock& clock;
     WorkerPool& workers;  // dedicated: a keystore takes a second to decrypt, and must not delay signing
+    StateFiles& disk;
     Protectors& protectors;
     protection::ChainIdentity chain;
     std::string instance;  // our name
@@ -201,6 +203,7 @@ private:
     bool apply_edited_options(bool synchronized);
     Task<Result<void>> save();
 
+    void store_registry();
     static Task<void> decrypt_one(WorkerPool& workers, std::shared_ptr<Decryption> decryption, std::size_t which);
     Task<Result<std::vector<Record>>> parse_history(std::string history);
     // An error message for each key that could not be enrolled. The protectors hold the data of all other keys.

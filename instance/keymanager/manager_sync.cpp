@@ -43,17 +43,16 @@ Task<Result<std::string>> Manager::write_sync_message(std::string to) {
     for (const auto& [key, row] : part.keys) {
         if (row.state == KeyState::kUsed && !row.remote) sealed.push_back(key);
     }
-    auto read = [files = files_, sealed = std::move(sealed)] {
-        auto keys = std::make_unique<Result<std::map<PublicKey, EncryptedKey>>>(std::map<PublicKey, EncryptedKey>{});
-        for (const PublicKey& key : sealed) {
-            Result<EncryptedKey> one = files.read(key);
-            if (!one) return std::make_unique<Result<std::map<PublicKey, EncryptedKey>>>(one.error());
-            keys->value().emplace(key, std::move(one).value());
-        }
-        return keys;
+    const auto keystores = std::make_shared<std::map<PublicKey, EncryptedKey>>();
+    const std::size_t count = sealed.size();
+    std::function<Result<void>(std::size_t)> read = [files = files_, keystores,
+                                                     sealed = std::move(sealed)](std::size_t i) -> Result<void> {
+        HOLDFAST_TRY(EncryptedKey keystore, files.read(sealed[i]));
+        keystores->emplace(sealed[i], std::move(keystore));
+        return success();
     };
-    const std::unique_ptr<Result<std::map<PublicKey, EncryptedKey>>> keystores = co_await deps_.workers.run(std::move(read));
-    if (!*keystores) co_return keystores->error();
+    const Result<void> complete = co_await deps_.disk.reader().try_each(count, std::move(read));
+    HOLDFAST_CO_TRY(complete);
     JsonWriter text;
     text.object([&] {
         text.member("from", deps_.instance);
@@ -66,8 +65,8 @@ Task<Result<std::string>> Manager::write_sync_message(std::string to) {
             for (const auto& row : part.keys) {
                 text.object([&] {
                     write_row(text, row.first, row.second);
-                    const auto keystore = keystores->value().find(row.first);
-                    if (keystore == keystores->value().end()) return;
+                    const auto keystore = (*keystores).find(row.first);
+                    if (keystore == (*keystores).end()) return;
                     text.member("keystore", keystore->second.keystore);
                     text.member("password", keystore->second.password);
                 });
@@ -191,17 +190,15 @@ Task<Result<bool>> Manager::apply_keys(std::shared_ptr<SyncMessage> update) {
         const KeyRow* known = key_registry_.find(one.first);
         return known != nullptr && known->state == KeyState::kUsed && !known->remote;
     });
-    auto store = [files = files_, update] {
-        for (const auto& [key, row] : update->keys) {
-            const auto opened = update->opened.find(key);
-            if (opened == update->opened.end()) continue;
-            const Result<void> stored = files.store(opened->second.secret, key);
-            if (!stored) return std::optional<Result<void>>{stored};
-        }
-        return std::optional<Result<void>>{success()};
+    std::vector<PublicKey> opened_keys;
+    for (const auto& [key, row] : update->keys) {
+        if (update->opened.contains(key)) opened_keys.push_back(key);
+    }
+    std::function<Result<void>(std::size_t)> store = [files = files_, update, opened_keys](std::size_t i) {
+        return files.store(update->opened.at(opened_keys[i]).secret, opened_keys[i]);
     };
-    const std::optional<Result<void>> stored = co_await deps_.workers.run(std::move(store));
-    if (!*stored) co_return stored->error();
+    const Result<void> stored = co_await deps_.disk.writer().try_each(opened_keys.size(), std::move(store));
+    HOLDFAST_CO_TRY(stored);
     signing::LoadedKeys added;
     std::vector<PublicKey> removed_keys;
     for (const auto& [key, row] : update->keys) {
@@ -220,16 +217,19 @@ Task<Result<bool>> Manager::apply_keys(std::shared_ptr<SyncMessage> update) {
     hooks_.use_remote(remote_keys());
     log_info("Synchronised keys from {}: {} added, {} removed", update->from, update->keys.size() - removed_keys.size(),
              removed_keys.size());
-    auto clean = [files = files_, update] {
-        for (const auto& [key, row] : update->keys) {
-            // An instance that deletes a remote key has copied no keystore, and may not know of this one.
-            if (row.state != KeyState::kGone || row.remote) continue;
-            const Result<void> removed = files.remove(key);
-            if (!removed) log_warn("{}", removed.error().message);
-        }
-        return true;
+    std::vector<PublicKey> gone;
+    for (const auto& [key, row] : update->keys) {
+        // An instance that deletes a remote key has copied no keystore, and may not know of this one.
+        if (row.state == KeyState::kGone && !row.remote) gone.push_back(key);
+    }
+    std::function<Result<void>(std::size_t)> clean = [files = files_, gone](std::size_t i) -> Result<void> {
+        const Result<void> removed = files.remove(gone[i]);
+        if (!removed) log_warn("{}", removed.error().message);
+        return success();
     };
-    co_return co_await deps_.workers.run(std::move(clean));
+    // The next start removes what is left.
+    co_await deps_.disk.writer().try_each(gone.size(), std::move(clean));
+    co_return true;
 }
 
 // Nothing but a replacement needs the file, so a failure only causes another attempt at the next message.
@@ -238,9 +238,9 @@ Task<void> Manager::store_followed(std::shared_ptr<SyncMessage> update) {
     if (partners_[update->from].followed == update->followed) co_return;
     PairSources sources{*update->followed, hooks_.followed()};
     auto write = [store = files_.folder(), update, sources = std::move(sources)] {
-        return static_cast<bool>(save_pair_sources(store, update->from, sources));
+        return save_pair_sources(store, update->from, sources);
     };
-    const bool saved = co_await deps_.workers.run(std::move(write));
+    const Result<void> saved = co_await deps_.disk.writer().try_run(std::move(write));
     if (saved) partners_[update->from].followed = update->followed;
 }
 

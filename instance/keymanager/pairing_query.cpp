@@ -22,13 +22,13 @@ Result<bool> is_approved_or_paired(const std::filesystem::path& store, const std
 
 }  // namespace
 
-Task<net::Reply> report_pairing(WorkerPool& workers, std::string data_dir, std::string key) {
+Task<net::Reply> report_pairing(FileThread& reader, std::string data_dir, std::string key) {
     const Result<std::string> parsed = parse_pairing_key(key);
     if (!parsed) co_return net::make_error(400, "key: " + parsed.error().message);
     auto read = [store = std::filesystem::path{data_dir} / kStoreFolder, wanted = parsed.value()] {
         return is_approved_or_paired(store, wanted);
     };
-    const Result<bool> approved = co_await workers.run(std::move(read));
+    const Result<bool> approved = co_await reader.try_run(std::move(read));
     if (!approved) co_return net::make_error(500, approved.error().message);
     JsonWriter text;
     text.object([&] { text.member("approved", approved.value()); });

@@ -82,15 +82,6 @@ bool awaits_replacement(const ReplacementFiles& files, std::set<std::string>& fi
     return false;
 }
 
-// Free space alone does not show a quota, a lack of inodes or a read-only file system.
-std::string test_disk(const std::string& data_dir) {
-    const std::string path = data_dir + "/disk-test";
-    const Result<void> written = write_private_file(path, "This file tests whether the disk can be written.\n");
-    std::error_code ignored;
-    std::filesystem::remove(path, ignored);
-    return written ? "" : written.error().message;
-}
-
 }  // namespace
 
 // Empty if the fee recipient does not come from a file, because a flag overrides it.
@@ -104,10 +95,8 @@ std::string FileWatch::configuration_file() const {
 
 Task<void> FileWatch::run(std::function<bool(const Address&)> is_paid, std::function<std::string()> fee_recipients) {
     for (std::string in_use;;) {
-        const bool tests_disk = disk_suspected_ || !seen_.disk_error.empty();
         const bool expects_secondary = settings_.expect_secondary == healthcheck::ExpectSecondary::kYes;
-        auto look = [data_dir = tests_disk ? settings_.data_dir : "",
-                     store = expects_secondary ? std::filesystem::path{settings_.data_dir} / keymanager::kStoreFolder : "",
+        auto look = [store = expects_secondary ? std::filesystem::path{settings_.data_dir} / keymanager::kStoreFolder : "",
                      folder = std::filesystem::path{settings_.cluster_file}.parent_path(), file = configuration_file(),
                      secrets = std::vector{settings_.tls_files().key_file, settings_.password_file},
                      replacements = replacement_files(settings_), finished = seen_.finished_replacements] {
@@ -116,13 +105,12 @@ Task<void> FileWatch::run(std::function<bool(const Address&)> is_paid, std::func
             for (const std::string& secret : secrets) {
                 if (!secret.empty() && open_to_other_users(secret)) seen.readable_secrets.push_back(secret);
             }
-            if (!data_dir.empty()) seen.disk_error = test_disk(data_dir);
             if (file.empty()) return seen;
             if (const Result<OptionValues> options = read_options_file(file))
                 seen.fee_recipient = option_text(options.value(), "fee-recipient");
             return seen;
         };
-        seen_ = co_await workers_.run(std::move(look), 0);
+        seen_ = co_await reader_.run(std::move(look));
         unloaded_edit_.clear();
         // A later change of the fee recipients outranks the edit, also after a restart.
         const std::string before = std::exchange(in_use, fee_recipients());
@@ -135,7 +123,6 @@ Task<void> FileWatch::run(std::function<bool(const Address&)> is_paid, std::func
 }
 
 void FileWatch::describe(healthcheck::MachineFacts& facts) const {
-    facts.disk_error = seen_.disk_error;
     facts.growth = seen_.growth;
     facts.awaits_replacement = seen_.awaits_replacement;
     facts.readable_secrets = seen_.readable_secrets;

@@ -8,21 +8,19 @@
 
 #include "healthcheck/problems/machine_facts.hpp"
 #include "instance/config/settings.hpp"
-#include "shared/base/worker_pool.hpp"
+#include "shared/base/file_thread.hpp"
 
 namespace holdfast::instance {
 
 class FileWatch {
 public:
     // All references must outlive the object.
-    FileWatch(Clock& clock, WorkerPool& workers, const Settings& settings)
-        : clock_{clock}, workers_{workers}, settings_{settings}, accepted_fee_recipient_{settings.fee_recipient} {}
+    FileWatch(Clock& clock, FileThread& reader, const Settings& settings)
+        : clock_{clock}, reader_{reader}, settings_{settings}, accepted_fee_recipient_{settings.fee_recipient} {}
 
     // Runs until it is cancelled. `is_paid` says whether any key has that fee recipient, and `fee_recipients` returns a digest
     // of those in use.
     Task<void> run(std::function<bool(const Address&)> is_paid, std::function<std::string()> fee_recipients);
-    // Whether a problem exists that a full disk would explain. Only then is the disk tested, with a write.
-    void suspect_disk(bool suspected) { disk_suspected_ = suspected; }
     void describe(healthcheck::MachineFacts& facts) const;
 
 private:
@@ -30,16 +28,14 @@ private:
         healthcheck::MachineFacts::Growth growth{};
         std::vector<std::string> readable_secrets{};
         std::string fee_recipient{};  // in the configuration file
-        std::string disk_error{};
         bool awaits_replacement{false};
         std::set<std::string> finished_replacements{};  // their certificates, which are slow to verify
     };
 
     Clock& clock_;
-    WorkerPool& workers_;
+    FileThread& reader_;
     const Settings& settings_;
     Seen seen_;
-    bool disk_suspected_{false};
     std::string accepted_fee_recipient_;  // the file's value when it last needed no restart
     std::string unloaded_edit_;
 

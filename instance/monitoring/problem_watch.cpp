@@ -8,6 +8,7 @@
 #include "healthcheck/problems/own_problems.hpp"
 #include "healthcheck/problems/problem_list.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/log_queue.hpp"
 #include "shared/base/release.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/validator/split/hold_file.hpp"
@@ -31,19 +32,19 @@ bool has_stored_hold(const std::string& data_dir) {
 
 }  // namespace
 
-ProblemWatch::ProblemWatch(Clock& clock, WorkerPool& workers, const Settings& settings, Notifications& notifications,
+ProblemWatch::ProblemWatch(Clock& clock, StateFiles& state_files, const Settings& settings, Notifications& notifications,
                            const SteadyTime& progress_at, std::function<Parts()> parts)
     : clock_{clock},
-      workers_{workers},
+      state_files_{state_files},
       settings_{settings},
       notifications_{notifications},
       parts_{std::move(parts)},
-      files_{clock, workers, settings},
+      files_{clock, state_files.reader(), settings},
       progress_at_{progress_at} {}
 
 void ProblemWatch::start(TaskGroup& tasks, std::function<bool(const Address&)> is_paid) {
     start_.stored_hold = has_stored_hold(settings_.data_dir);
-    notifications_.start(tasks, workers_, state_file(settings_, ".notifications.json"));
+    notifications_.start(tasks, {state_files_, state_file(settings_, ".notifications.json")});
     std::function<std::string()> fee_recipients = [this] { return parts_().configuration.fee_recipients; };
     tasks.spawn("watch of files", files_.run(std::move(is_paid), std::move(fee_recipients)));
     tasks.spawn("problems", run());
@@ -53,9 +54,6 @@ healthcheck::StatusDocument ProblemWatch::refresh(const Parts& parts) {
     healthcheck::StatusDocument status = make_situation(parts);
     diagnose(status);
     own_ = find_own_problems(status);
-    const healthcheck::Problem full_disk{.code = health::ProblemCode::kDiskFull, .machine = own_machine_of(status)};
-    files_.suspect_disk(
-        std::ranges::any_of(own_, [&](const auto& one) { return !one.planned && can_explain(full_disk, one); }));
     timer_.update(status.problems, status.steady_now);
     timer_.mark(status.problems);
     losses_.update(status);
@@ -121,6 +119,8 @@ void ProblemWatch::diagnose(healthcheck::StatusDocument& status) const {
     }
     facts.recurring_losses = losses_.recurring();
     facts.lost_at_both = losses_.at_both();
+    facts.disk = state_files_.state();
+    facts.log_error = log_problem();
     files_.describe(facts);
     notifications_.describe(facts);
     if (knows_other_problems(status)) status.other_problems = others_;

@@ -17,7 +17,7 @@ namespace holdfast::instance {
 class ProblemWatch {
 public:
     // All references must outlive the object. `progress_at`: when the start last made progress.
-    ProblemWatch(Clock& clock, WorkerPool& workers, const Settings& settings, Notifications& notifications,
+    ProblemWatch(Clock& clock, StateFiles& state_files, const Settings& settings, Notifications& notifications,
                  const SteadyTime& progress_at, std::function<Parts()> parts);
 
     // Blocks on the disk. The tasks end by cancellation.
@@ -35,7 +35,7 @@ public:
 
 private:
     Clock& clock_;
-    WorkerPool& workers_;
+    StateFiles& state_files_;
     const Settings& settings_;
     Notifications& notifications_;
     std::function<Parts()> parts_;

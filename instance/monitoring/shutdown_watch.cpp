@@ -1,11 +1,9 @@
 #include "instance/monitoring/shutdown_watch.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <utility>
 
 #include "shared/base/file.hpp"
-#include "shared/base/log.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/base/time_text.hpp"
 
@@ -44,12 +42,15 @@ std::optional<WallTime> ShutdownWatch::Watched::absent_since(WallTime now) const
     return std::min<WallTime>(*shutdown, now - downtime);
 }
 
-ShutdownWatch::ShutdownWatch(const Executor& executor, Clock& clock, net::HttpClient& http, WorkerPool& workers,
+ShutdownWatch::ShutdownWatch(const Executor& executor, Clock& clock, net::HttpClient& http, StateFiles& files,
                              const Settings& settings)
-    : clock_{clock}, http_{http}, workers_{workers}, settings_{settings}, announcing_{executor} {
-    if (settings.data_dir.empty()) return;
-    file_ = settings.data_dir + "/clean-shutdown";
-    const Result<std::string> text = read_file(file_, kShutdownFileBytesMax);
+    : clock_{clock},
+      http_{http},
+      settings_{settings},
+      file_{StateDirectory{&files, settings.data_dir}.file("clean-shutdown")},
+      announcing_{executor} {
+    if (!file_.enabled()) return;
+    const Result<std::string> text = read_file(file_.path(), kShutdownFileBytesMax);
     if (!text) return;
     if (const Result<WallTime> time = parse_time(text.value())) own_.shutdown = std::min(time.value(), clock.now());
 }
@@ -60,13 +61,7 @@ Task<void> ShutdownWatch::run(std::function<Parts()> parts) {
     for (;;) {
         co_await sleep_until(clock_, next_aligned_tick(clock_.steady(), kShutdownWatchInterval));
         const bool ready = observe(parts());
-        if (ready && std::exchange(has_file, false)) {
-            auto remove = [file = file_] {
-                std::error_code ignored;
-                return std::filesystem::remove(file, ignored);
-            };
-            co_await workers_.run(std::move(remove));
-        }
+        if (ready && std::exchange(has_file, false)) file_.remove();
         if (!query_is_due()) continue;
         queried_at_ = clock_.steady();
         protection::Cluster cluster = *settings_.cluster;
@@ -130,9 +125,7 @@ void ShutdownWatch::on_stop_signal() {
 
 Task<void> ShutdownWatch::finish() {
     co_await announcing_.join();
-    if (!signalled_at_ || file_.empty()) co_return;
-    const Result<void> written = write_private_file(file_, time_text(*signalled_at_));
-    if (!written) log_info("The next start will not know that this shutdown was clean: {}", written.error().message);
+    if (signalled_at_) file_.store(time_text(*signalled_at_));
 }
 
 healthcheck::CleanShutdowns ShutdownWatch::known() const {

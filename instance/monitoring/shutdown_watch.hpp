@@ -8,8 +8,8 @@
 
 #include "healthcheck/clean_shutdowns.hpp"
 #include "instance/monitoring/documents.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/base/task_group.hpp"
-#include "shared/base/worker_pool.hpp"
 #include "shared/protection/reports/shutdown_notices.hpp"
 
 namespace holdfast::instance {
@@ -17,12 +17,12 @@ namespace holdfast::instance {
 class ShutdownWatch {
 public:
     // All references must outlive the object.
-    ShutdownWatch(const Executor& executor, Clock& clock, net::HttpClient& http, WorkerPool& workers, const Settings& settings);
+    ShutdownWatch(const Executor& executor, Clock& clock, net::HttpClient& http, StateFiles& files, const Settings& settings);
 
     // Runs until it is cancelled.
     Task<void> run(std::function<Parts()> parts);
     void on_stop_signal();
-    // Call before the process exits, after its last duty: it blocks on the disk.
+    // Call before the process exits, after its last duty.
     Task<void> finish();
 
     // The time of a repeated shutdown is moved back by the downtime of the earlier ones.
@@ -44,9 +44,8 @@ private:
 
     Clock& clock_;
     net::HttpClient& http_;
-    WorkerPool& workers_;
     const Settings& settings_;
-    std::string file_;  // empty without a data directory
+    StateFile file_;
     std::optional<WallTime> signalled_at_;
     Watched own_;
     Watched other_;

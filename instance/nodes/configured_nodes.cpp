@@ -1,7 +1,6 @@
 #include "instance/nodes/configured_nodes.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <utility>
 
 #include "shared/base/json_writer.hpp"
@@ -51,8 +50,7 @@ std::unique_ptr<beacon::BeaconNodes> ConfiguredNodes::create() {
         log_info("Using the beacon nodes from `holdfast set`, not the configured ones");
     } else if (!settings.data_dir.empty() && !settings.check) {
         // Otherwise a replaced list would return with the configuration that it once replaced.
-        std::error_code error;
-        std::filesystem::remove(stored_nodes_file(settings.data_dir), error);
+        StateFile{with_.files, stored_nodes_file(settings.data_dir)}.remove();
     }
     urls_ = settings.beacon_nodes;
     with_.metrics.use_nodes(urls_);
@@ -151,11 +149,11 @@ Task<Result<void>> ConfiguredNodes::switch_to(NodeList list, bool force) {
         co_await sleep_for(clock, late_in_slot - clock.now());
     }
     HOLDFAST_CO_TRY(check_usable(indices, attempt.first_new(), list, force));
-    auto store = [data_dir = with_.settings.data_dir, configured = with_.settings.configured_nodes, list] {
-        return std::make_unique<Result<void>>(store_nodes(data_dir, configured, list));
-    };
-    const std::unique_ptr<Result<void>> stored = co_await with_.workers.run(std::move(store));
-    HOLDFAST_CO_TRY(*stored);
+    store(list);
+    std::string file = stored_nodes_file(with_.settings.data_dir);
+    const Result<void> stored = co_await with_.files.flush(std::move(file));
+    if (!stored) store(with_.settings.node_list());
+    HOLDFAST_CO_TRY(stored);
     attempt.commit();
     for (std::size_t index = 0; index < nodes_->size(); ++index) {
         if (std::ranges::find(indices, index) == indices.end()) nodes_->remove(index);
@@ -167,6 +165,14 @@ Task<Result<void>> ConfiguredNodes::switch_to(NodeList list, bool force) {
     with_.settings.node_access = std::move(wanted.value().node_access);
     with_.on_change();
     co_return success();
+}
+
+void ConfiguredNodes::store(const NodeList& list) const {
+    const Settings& settings = with_.settings;
+    with_.files.store(stored_nodes_file(settings.data_dir),
+                      [data_dir = settings.data_dir, configured = settings.configured_nodes, list] {
+                          return store_nodes(data_dir, configured, list);
+                      });
 }
 
 void ConfiguredNodes::report(std::string text) const {

@@ -10,6 +10,7 @@
 #include "instance/config/settings.hpp"
 #include "instance/nodes/node_clients.hpp"
 #include "instance/notify/notifications.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/validator/clock/checked_clock.hpp"
 #include "shared/validator/engine_metrics.hpp"
@@ -25,6 +26,7 @@ public:
         Settings& settings;
         NodeClients& clients;
         WorkerPool& workers;
+        StateFiles& files;
         validator::EngineMetrics& metrics;
         Notifications& notifications;
         std::function<void()> on_change;
@@ -42,6 +44,8 @@ public:
 
 private:
     class Attempt;
+
+    void store(const NodeList& list) const;
 
     Dependencies with_;
     beacon::BeaconNodes* nodes_{nullptr};

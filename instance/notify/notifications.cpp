@@ -14,7 +14,7 @@ constexpr Duration kLastDeliveryWait = std::chrono::seconds{6};
 constexpr Duration kLastDeliveryPoll = std::chrono::milliseconds{50};
 // One failed ping is ordinary.
 constexpr std::size_t kPingFailuresShown = 2;
-constexpr Duration kRecordRetry = std::chrono::minutes{1};
+constexpr Duration kRecordFlushTime = std::chrono::seconds{5};
 constexpr std::size_t kNotificationRecordBytesMax = 64U << 10U;
 
 net::HttpClientOptions client_options() {
@@ -32,7 +32,7 @@ Notifications::Notifications(Executor executor, Clock& clock, Metrics& metrics, 
       http_{net::make_http_client(std::move(executor), clock, client_options())},
       dispatcher_{clock, *http_, metrics, {}, std::move(sender), [this](const Notification& delivered) {
                       events_.warnings().on_delivered(delivered);
-                      updated_.notify_all();
+                      save_record();
                   }} {
     use_targets(std::move(targets));
 }
@@ -43,21 +43,21 @@ void Notifications::use_targets(AlarmTargets targets) {
     targets_ = std::move(targets);
 }
 
-void Notifications::start(TaskGroup& tasks, WorkerPool& workers, std::string path) {
+void Notifications::start(TaskGroup& tasks, StateFile file) {
     tasks.spawn("pings", send_pings(clock_, *http_, pings_));
     dispatcher_.start(tasks);
-    path_ = std::move(path);
-    if (path_.empty()) return;
-    const Result<std::string> text = read_file(path_, kNotificationRecordBytesMax);
+    file_ = std::move(file);
+    if (!file_.enabled()) return;
+    const Result<std::string> text = read_file(file_.path(), kNotificationRecordBytesMax);
     const Result<NotificationRecord> stored = text ? parse_notification_record(text.value()) : text.error();
     if (stored) {
         events_.restore(stored.value());
         failing_since_ = stored.value().failing_since;
     } else if (stored.error().code != ErrorCode::kNotFound) {
-        log_warn("Cannot read {}: {}; it is replaced, and earlier warnings may get no all-clear", path_,
+        log_warn("Cannot read {}: {}; it is replaced, and earlier warnings may get no all-clear", file_.path(),
                  stored.error().message);
     }
-    tasks.spawn("record of notifications", save_record(workers));
+    saved_ = stored_record();
 }
 
 NotificationRecord Notifications::stored_record() const {
@@ -67,22 +67,18 @@ NotificationRecord Notifications::stored_record() const {
     return record;
 }
 
-Task<void> Notifications::save_record(WorkerPool& workers) {
-    LogThrottle throttle;
-    for (NotificationRecord saved = stored_record();;) {
-        co_await updated_.wait();
-        NotificationRecord record = stored_record();
-        if (record == saved || exiting_) continue;
-        auto write = [path = path_, text = render(record)] { return write_private_file(path, text); };
-        const Result<void> written = co_await workers.run(std::move(write), 0);
-        if (written) {
-            saved = std::move(record);
-            continue;
-        }
-        if (throttle.on_failure(written.error().message, clock_.steady()))
-            log_warn("Cannot save the open warnings, so a restart may lose their all-clears: {}", written.error().message);
-        co_await sleep_for(clock_, kRecordRetry);
-    }
+void Notifications::save_record() {
+    NotificationRecord record = stored_record();
+    if (record == saved_) return;
+    file_.store(render(record));
+    saved_ = std::move(record);
+}
+
+// Also if it is unchanged, to learn whether it can be written.
+Task<Result<void>> Notifications::write_record() {
+    saved_ = stored_record();
+    file_.store(render(saved_));
+    return file_.flush(clock_.steady() + kRecordFlushTime);
 }
 
 void Notifications::update(const healthcheck::StatusDocument& status, const ValidatorFacts& validators) {
@@ -96,14 +92,13 @@ void Notifications::update(const healthcheck::StatusDocument& status, const Vali
         dispatcher_.set_effect(effect_sentence(status));
         dispatcher_.set_in_doubt(warnings.in_doubt());
     }
-    updated_.notify_all();
+    save_record();
 }
 
 Task<void> Notifications::report_failed_start(const healthcheck::StatusDocument& status, bool restarts) {
-    exiting_ = true;
     if (!failing_since_) failing_since_ = started_;
-    const auto save = [this] { return !path_.empty() && write_private_file(path_, render(stored_record())).has_value(); };
-    const bool saved = save();
+    const Result<void> written = co_await write_record();
+    const bool saved = file_.enabled() && written;
     if (!has_receivers()) co_return;
     if (!saved && restarts) {
         log_warn("The failed start is not notified: without a writable data directory, every attempt would repeat the message");
@@ -113,7 +108,7 @@ Task<void> Notifications::report_failed_start(const healthcheck::StatusDocument&
     const SteadyTime deadline = clock_.steady() + kLastDeliveryWait;
     while (!dispatcher_.idle() && dispatcher_.error().empty() && clock_.steady() < deadline)
         co_await sleep_for(clock_, kLastDeliveryPoll);
-    save();
+    save_record();
 }
 
 void Notifications::on_change(const healthcheck::Change& change) {

@@ -7,7 +7,7 @@
 #include "instance/notify/events.hpp"
 #include "instance/notify/ping.hpp"
 #include "instance/process/check_report.hpp"
-#include "shared/base/worker_pool.hpp"
+#include "shared/base/state_files.hpp"
 
 namespace holdfast::instance {
 
@@ -23,12 +23,12 @@ public:
     Notifications(Executor executor, Clock& clock, Metrics& metrics, AlarmTargets targets, Sender sender);
 
     void use_targets(AlarmTargets targets);
-    // Reads the record at `path`, blocking on the disk, and keeps it up to date. Without a path, only the other instance has
+    // Reads the record from `file`, blocking on the disk, and keeps it up to date. Without a file, only the other instance has
     // it.
-    void start(TaskGroup& tasks, WorkerPool& workers, std::string path);
+    void start(TaskGroup& tasks, StateFile file);
     // Call about once a second.
     void update(const healthcheck::StatusDocument& status, const ValidatorFacts& validators);
-    // Instead of update(), before the process exits because its start has failed: delivers what is due, blocking on the disk.
+    // Instead of update(), before the process exits because its start has failed: delivers what is due.
     // `restarts`: the service manager will try again, so nothing is sent that could not be recorded.
     Task<void> report_failed_start(const healthcheck::StatusDocument& status, bool restarts);
 
@@ -56,17 +56,17 @@ private:
     NotableEvents events_;
     NotificationDispatcher dispatcher_;
     PingState pings_;
-    std::string path_;
+    StateFile file_;
+    NotificationRecord saved_;
     WallTime started_{clock_.now()};
     std::optional<WallTime> failing_since_;
     std::string other_record_;  // as it last arrived
     NotificationRecord other_;
-    bool exiting_{false};
-    Notifier updated_;
 
     [[nodiscard]] bool has_receivers() const { return !targets_.receivers.empty(); }
     [[nodiscard]] NotificationRecord stored_record() const;
-    Task<void> save_record(WorkerPool& workers);
+    void save_record();
+    Task<Result<void>> write_record();
 };
 
 }  // namespace holdfast::instance

@@ -5,6 +5,7 @@
 
 #include <fstream>
 
+#include "shared/base/log_queue.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/running_tasks.hpp"
 #include "shared/base/tick.hpp"
@@ -37,6 +38,8 @@ double resident_bytes() {
 
 ProcessMetrics::ProcessMetrics(Metrics& metrics, WallTime started)
     : cpu_{metrics.counter("process_cpu_seconds_total", "CPU time used by the process in seconds")},
+      dropped_lines_{metrics.counter("holdfast_log_lines_dropped_total",
+                                     "Log lines that were dropped because the log could not be written")},
       memory_{metrics.gauge("process_resident_memory_bytes", "Resident memory of the process in bytes")},
       tasks_{metrics.gauge("event_loop_tasks", "Number of tasks that have started and not yet finished")},
       lag_{metrics.histogram("event_loop_lag_seconds", "Delay of scheduled work on the I/O thread in seconds", kLagSeconds)} {
@@ -61,6 +64,7 @@ Task<void> ProcessMetrics::watch_loop(Clock& clock) {
 
 void ProcessMetrics::read() {
     cpu_.add(cpu_seconds() - cpu_.value());
+    dropped_lines_.add(static_cast<double>(dropped_log_lines()) - dropped_lines_.value());
     memory_.set(resident_bytes());
     tasks_.set(static_cast<double>(running_tasks()));
 }

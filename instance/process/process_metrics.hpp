@@ -19,6 +19,7 @@ public:
 
 private:
     Counter cpu_;
+    Counter dropped_lines_;
     Gauge memory_;
     Gauge tasks_;
     Histogram lag_;

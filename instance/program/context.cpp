@@ -18,7 +18,7 @@ Context::Context(Executor loop, Clock& system_clock, Settings given, std::unique
                     metrics,
                     {settings.receivers, settings.ping_url},
                     {settings.instance, std::string{to_string(settings.part)}}},
-      certificate_sync{executor, clock, workers, certificate_files(settings)},
+      certificate_sync{executor, clock, certificate_files(settings)},
       cluster_http{net::make_http_client(executor, clock, client_options(settings, certificate_sync.certificates()))} {}
 
 void Context::begin_step(std::string text) {

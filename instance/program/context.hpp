@@ -11,6 +11,7 @@
 #include "instance/notify/notifications.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/random.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/protection/admin/certificate_sync.hpp"
@@ -32,7 +33,8 @@ struct Context {
     Metrics metrics;
     validator::EngineMetrics engine_metrics{metrics};
     SystemRandom random;
-    WorkerPool workers{settings.threads()};
+    WorkerPool workers{settings.threads()};  // for computation only: file access could block signing
+    StateFiles files{executor, clock};
     NodeClients node_clients{executor, clock, metrics};
     Notifications notifications;
     protection::CertificateSync certificate_sync;

@@ -49,7 +49,8 @@ void ControlRoutes::add_key_management(healthcheck::Router& router) {
     if (context_.settings.data_dir.empty()) return;
     router.add(route::kKeySync, [this](net::ServerRequest& request) { return sync_keys(std::move(request)); });
     router.add(route::kPairing, [this](const healthcheck::RoutedRequest& request) {
-        return keymanager::report_pairing(context_.workers, context_.settings.data_dir, request.parameter("key").value_or(""));
+        return keymanager::report_pairing(context_.files.reader(), context_.settings.data_dir,
+                                          request.parameter("key").value_or(""));
     });
 }
 

@@ -21,7 +21,8 @@ DutyRuntime::DutyRuntime(Context& context, KeyRuntime& keys, Extension& extensio
       keys_{keys},
       extension_{extension},
       configured_nodes_{{context.executor, context.clock, context.settings, context.node_clients, context.workers,
-                         context.engine_metrics, context.notifications, [&keys] { keys.configuration().on_keys(); }}} {}
+                         context.files, context.engine_metrics, context.notifications,
+                         [&keys] { keys.configuration().on_keys(); }}} {}
 
 void DutyRuntime::create_nodes() {
     nodes_ = configured_nodes_.create();
@@ -96,7 +97,7 @@ Task<Result<void>> DutyRuntime::check_required_history(SteadyTime deadline) {
 }
 
 void DutyRuntime::create_engine() {
-    validator::EngineOptions options = engine_options(context_.settings, context_.registry, context_.workers);
+    validator::EngineOptions options = engine_options(context_.settings, context_.registry, context_.workers, context_.files);
     options.safety.doppelganger.records = quorum_.get();
     options.safety.doppelganger.maybe_cloned = maybe_cloned_ = may_be_clone(context_.settings, context_.clock.now());
     options.peers = extension_.peers();

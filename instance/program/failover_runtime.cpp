@@ -5,6 +5,8 @@
 
 namespace holdfast::instance {
 
+constexpr Duration kOverridesFlushTime = std::chrono::seconds{2};
+
 FailoverRuntime::FailoverRuntime(const Dependencies& deps, EngineDuty::MoreChecks more_checks,
                                  EngineDuty::NeededHosts needed_hosts, bool maybe_cloned)
     : deps_{deps},
@@ -22,7 +24,6 @@ FailoverRuntime::FailoverRuntime(const Dependencies& deps, EngineDuty::MoreCheck
               {deps.settings.failover_times(), deps.configuration.current(), deps.settings.accept_drift, orders_file_.load(),
                deps.settings.expect_secondary, maybe_cloned},
               make_hooks()} {
-    deps.background.spawn("operator overrides", orders_file_.run(deps.clock));
     if (deps.settings.part == Part::kSecondary) make_peer();
     commands_ = std::make_unique<Commands>(deps.settings.part, driver_, peer_.get(), deps.managed);
 }
@@ -75,9 +76,8 @@ Task<Result<std::string>> FailoverRuntime::command(healthcheck::CommandRequest r
     const bool sets_pause = !request.version && (request.command == healthcheck::Command::kPause ||
                                                  request.command == healthcheck::Command::kResume);
     Result<std::string> said = co_await commands_->run(std::move(request));
-    co_await orders_file_.wait_until_saved();
-    if (said && !orders_file_.problem().empty())
-        said.value() += "; not saved yet, so a restart would undo it: " + orders_file_.problem();
+    const Result<void> saved = co_await orders_file_.flush(deps_.clock.steady() + kOverridesFlushTime);
+    if (said && !saved) said.value() += "; not saved yet, so a restart would undo it: " + saved.error().message;
     // The operator may shut this machine down next. Only the secondary's polls tell it of the change.
     const Duration polls = 2 * deps_.settings.failover_times().poll_interval;
     const bool is_polled = deps_.peer_report.redundancy != healthcheck::Redundancy::kUnknown &&

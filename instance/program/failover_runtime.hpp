@@ -23,7 +23,7 @@ public:
     struct Dependencies {
         Clock& clock;
         const Settings& settings;
-        WorkerPool& workers;
+        StateFiles& files;
         net::HttpClient& http;
         TaskGroup& background;
         healthcheck::Role& role;
@@ -57,7 +57,7 @@ public:
 
 private:
     Dependencies deps_;
-    OperatorOverridesFile orders_file_{deps_.settings, deps_.workers};
+    OperatorOverridesFile orders_file_{deps_.settings, deps_.files};
     EngineDuty duty_;
     Driver driver_;
     std::function<healthcheck::HealthSummary()> health_;

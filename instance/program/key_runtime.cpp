@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "instance/config/data_dir_check.hpp"
+#include "healthcheck/problems/disk_problems.hpp"
 #include "instance/program/failover_runtime.hpp"
 #include "shared/base/log.hpp"
 
@@ -12,11 +12,11 @@ namespace holdfast::instance {
 KeyRuntime::KeyRuntime(Context& context)
     : context_{context},
       alarms_{context.settings, context.notifications},
-      fee_watch_{{context.clock, context.workers, context.settings, context.registry, alarms_, context.notifications}},
+      fee_watch_{{context.clock, context.files, context.settings, context.registry, alarms_, context.notifications}},
       signer_metrics_{context.metrics},
-      follower_{context.executor, context.clock, context.settings, context.registry},
+      follower_{context.executor, context.clock, context.files, context.settings, context.registry},
       comparison_{context.clock, *context.cluster_http, context.settings.primary_url, context.registry},
-      exclusions_{context.clock,    *context.cluster_http, context.workers,
+      exclusions_{context.clock,    *context.cluster_http, context.files,
                   context.settings, context.registry,      [this] { configuration_.on_sources_changed(); }},
       signer_{signer_dependencies()},
       configuration_{context.settings, context.registry,    exclusions_,
@@ -28,6 +28,7 @@ SignerStackDependencies KeyRuntime::signer_dependencies() {
             .settings = context_.settings,
             .registry = context_.registry,
             .workers = context_.workers,
+            .files = context_.files,
             .cluster_http = *context_.cluster_http,
             .signer_metrics = signer_metrics_,
             .engine_metrics = context_.engine_metrics,
@@ -75,7 +76,7 @@ std::vector<validator::HealthCheck> KeyRuntime::checks() {
     std::vector<validator::HealthCheck> checks = follower_.checks();
     checks.push_back(worker_watch_.sample(context_.connections.nodes->spec().slot_duration()));
     if (signer_.managed() != nullptr) signer_.managed()->add_check(checks);
-    if (!context_.settings.data_dir.empty()) checks.push_back(data_dir_check(context_.settings.data_dir));
+    if (!context_.settings.data_dir.empty()) checks.push_back(healthcheck::disk_check(context_.files.state()));
     return checks;
 }
 

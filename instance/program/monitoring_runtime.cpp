@@ -22,10 +22,10 @@ MonitoringRuntime::MonitoringRuntime(Context& context, KeyRuntime& keys, DutyRun
       started_{context.clock.now()},
       ha_metrics_{context.metrics, context.settings.part, context.role->states()},
       process_metrics_{context.metrics, started_},
-      problems_{context.clock,         context.workers,       context.settings,
+      problems_{context.clock,         context.files,         context.settings,
                 context.notifications, context.step_reported, [this] { return parts(); }},
       startup_peer_{context.clock},
-      shutdowns_{context.executor, context.clock, *context.cluster_http, context.workers, context.settings},
+      shutdowns_{context.executor, context.clock, *context.cluster_http, context.files, context.settings},
       certificates_{certificate_files(context.settings), context.metrics, "holdfast", std::move(reload_tls)},
       service_manager_{context.clock, {[this] { return status_line(parts()); }, [this] { return has_started(parts()); }}} {}
 

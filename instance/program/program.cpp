@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "healthcheck/other_instance.hpp"
 #include "instance/keymanager/access.hpp"
 #include "instance/monitoring/restart_facts.hpp"
 #include "instance/process/free_memory.hpp"
@@ -10,11 +11,15 @@
 #include "shared/base/log.hpp"
 #include "shared/base/log_lines.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/service_process.hpp"
 #include "shared/base/systemd.hpp"
 
 namespace holdfast::instance {
 
 constexpr Duration kStopTime = std::chrono::seconds{2};
+constexpr Duration kExitTime = std::chrono::seconds{15};
+// Shorter than the delay of the problems that the disk can cause.
+constexpr Duration kDiskTestInterval = std::chrono::seconds{10};
 
 Program::Program(Executor executor, Clock& clock, Settings settings, std::unique_ptr<healthcheck::Role> role,
                  const ExtensionMaker& make_extension)
@@ -24,11 +29,15 @@ Task<int> Program::run() {
     // In a group of its own, so that a stop while starting can cancel whatever it waits for.
     main_.spawn("instance", work());
     co_await main_.join();
-    co_await close();
     const bool taken_back = context_.stopping && !outcome_ && outcome_.error().code == ErrorCode::kCancelled;
-    if (outcome_ || taken_back) co_return kExitDone;
+    const bool failed = !outcome_ && !taken_back;
+    const int failure_code = duties_.start_refused() ? kExitUsage : kExitFailed;
+    // The duties have ended. A thread may still wait for a hung disk, such as that of the earnings database.
+    limit_exit_time(kExitTime, failed ? failure_code : kExitDone);
+    co_await close();
+    if (!failed) co_return kExitDone;
     log_error_lines(outcome_.error().message);
-    co_return duties_.start_refused() ? kExitUsage : kExitFailed;
+    co_return failure_code;
 }
 
 void Program::request_stop() {
@@ -37,6 +46,7 @@ void Program::request_stop() {
     if (!failover_) {
         if (is_first) log_info("Stopping before startup has completed");
         notify_stopping();
+        limit_exit_time(kExitTime, kExitDone);
         keys_.cancel_load();
         main_.cancel();
     } else if (is_first) {
@@ -61,8 +71,9 @@ Task<Result<void>> Program::start_and_run() {
     const Settings& settings = context_.settings;
     keys_.load_alarms();
     for (const std::string& risk : find_risks(settings)) log_warn("{}", risk);
-    context_.certificate_sync.load(settings.data_dir);
+    context_.certificate_sync.load({&context_.files, settings.data_dir});
     if (!settings.check) {
+        context_.background.spawn("state files", context_.files.watch(settings.data_dir, kDiskTestInterval));
         monitoring_.watch_problems();
         HOLDFAST_CO_TRY(listen());
         listening_ = true;
@@ -120,7 +131,7 @@ void Program::start_failover() {
     context_.begin_step("checking which instance is on duty");
     const FailoverRuntime::Dependencies deps{.clock = context_.clock,
                                              .settings = context_.settings,
-                                             .workers = context_.workers,
+                                             .files = context_.files,
                                              .http = *context_.cluster_http,
                                              .background = context_.background,
                                              .role = *context_.role,
@@ -166,6 +177,7 @@ Task<void> Program::close() {
     if (listeners_) co_await listeners_->close(context_.clock.steady() + kStopTime);
     co_await reading_routes_.stop();
     co_await monitoring_.shutdowns().finish();
+    co_await context_.files.finish(context_.clock.steady() + StateFiles::kOverdueAfter);
 }
 
 }  // namespace holdfast::instance

@@ -11,6 +11,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/service_process.hpp"
 #include "shared/base/task_group.hpp"
 
 namespace holdfast::instance {
@@ -38,6 +39,7 @@ Task<void> reload_on_signal(ReloadSignal& signal, Program& program) {
 
 int run(const Settings& settings, const RoleMaker& make_role, const ExtensionMaker& make_extension) {
     init_logging(settings.log_level);
+    if (!settings.check) begin_service();
     EventLoop loop;
     Clock& clock{loop.clock()};
     Program program{loop.executor(), clock, settings, make_role(settings), make_extension};

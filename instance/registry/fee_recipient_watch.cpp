@@ -3,8 +3,6 @@
 #include <utility>
 
 #include "shared/base/file.hpp"
-#include "shared/base/log.hpp"
-#include "shared/base/log_throttle.hpp"
 #include "shared/base/tick.hpp"
 
 namespace holdfast::instance {
@@ -12,7 +10,6 @@ namespace holdfast::instance {
 namespace {
 
 constexpr Duration kFeeWatchInterval = std::chrono::seconds{1};
-constexpr Duration kFeeSaveRetry = std::chrono::minutes{1};
 constexpr std::size_t kAnnouncedFeesBytesMax = 256U << 20U;
 
 }  // namespace
@@ -34,13 +31,10 @@ std::vector<KeyFeeRecipient> FeeRecipientWatch::read_fee_recipients(bool at_star
 }
 
 Task<void> FeeRecipientWatch::run(ManagedKeys* managed) {
-    const std::string path = state_file(deps_.settings, ".announced-fees");
-    auto read = [path] { return read_file(path, kAnnouncedFeesBytesMax); };
-    const Result<std::string> stored = co_await deps_.workers.run(std::move(read));
+    const StateFile file{deps_.files, state_file(deps_.settings, ".announced-fees")};
+    auto read = [path = file.path()] { return read_file(path, kAnnouncedFeesBytesMax); };
+    const Result<std::string> stored = co_await deps_.files.reader().run(std::move(read));
     FeeRecipientChanges changes{deps_.settings.part == Part::kPrimary, stored ? stored.value() : std::string{}};
-    LogThrottle throttle;
-    bool unsaved = false;
-    SteadyTime next_save = deps_.clock.steady();
     for (bool at_start = true;; at_start = false) {
         const SteadyTime now = deps_.clock.steady();
         if (std::exchange(outdated_, false) || at_start)
@@ -51,16 +45,7 @@ Task<void> FeeRecipientWatch::run(ManagedKeys* managed) {
         if (std::optional<std::string> text = changes.take_due(now, can_notify))
             deps_.notifications.announce({"fee_recipient", Severity::kInfo, std::move(*text)});
         if (managed != nullptr) managed->share_fees(changes.announced());
-        unsaved = changes.take_unsaved() || unsaved;
-        if (unsaved && !path.empty() && now >= next_save) {
-            auto write = [path, text = changes.render()] { return write_private_file(path, text); };
-            const Result<void> written = co_await deps_.workers.run(std::move(write));
-            unsaved = !written;
-            if (unsaved) next_save = now + kFeeSaveRetry;
-            if (unsaved && can_notify && throttle.on_failure(written.error().message, now))
-                log_warn("Cannot save the fee recipients, so a restart may repeat or omit a notification about them: {}",
-                         written.error().message);
-        }
+        if (changes.take_unsaved() && file.enabled()) file.store(changes.render());
         co_await sleep_until(deps_.clock, next_aligned_tick(deps_.clock.steady(), kFeeWatchInterval));
     }
 }

@@ -6,6 +6,7 @@
 #include "instance/alarms/alarm_settings.hpp"
 #include "instance/alarms/fee_recipient_changes.hpp"
 #include "instance/signing/managed_keys.hpp"
+#include "shared/base/state_files.hpp"
 
 namespace holdfast::instance {
 
@@ -14,7 +15,7 @@ public:
     // The references must outlive run().
     struct Dependencies {
         Clock& clock;
-        WorkerPool& workers;
+        StateFiles& files;
         const Settings& settings;
         const duties::ValidatorRegistry& registry;
         const AlarmSettings& alarms;

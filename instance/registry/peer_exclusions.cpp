@@ -18,6 +18,7 @@ namespace holdfast::instance {
 namespace {
 
 constexpr Duration kExclusionsTimeout = std::chrono::seconds{5};
+constexpr Duration kExclusionsFlushTime = std::chrono::seconds{2};
 constexpr Duration kExclusionsPause = std::chrono::seconds{1};
 constexpr Duration kExclusionsResendPause = std::chrono::seconds{10};
 
@@ -38,24 +39,26 @@ duties::ExcludedKeys updated_copy(const duties::ExcludedKeys& before, const duti
 
 }  // namespace
 
-PeerExclusions::PeerExclusions(Clock& clock, net::HttpClient& http, WorkerPool& workers, const Settings& settings,
+PeerExclusions::PeerExclusions(Clock& clock, net::HttpClient& http, StateFiles& files, const Settings& settings,
                                duties::ValidatorRegistry& registry, std::function<void()> on_change)
     : clock_{clock},
       http_{http},
-      workers_{workers},
       settings_{settings},
       registry_{registry},
       on_change_{std::move(on_change)},
-      path_{state_file(settings, duties::kPeerKeysSuffix)} {}
+      file_{files, state_file(settings, duties::kPeerKeysSuffix)} {}
 
 Result<void> PeerExclusions::load() {
-    if (path_.empty()) return success();
-    const Result<std::string> text = read_file(path_, healthcheck::route::kPeerExcludedKeys.body_bytes_max);
-    if (!text && text.error().code == ErrorCode::kNotFound) return success();
+    if (!file_.enabled()) return success();
+    const Result<std::string> text = read_file(file_.path(), healthcheck::route::kPeerExcludedKeys.body_bytes_max);
+    if (!text && text.error().code == ErrorCode::kNotFound) {
+        saved_.emplace();
+        return success();
+    }
     Result<duties::ExcludedKeys> keys = text ? duties::parse_excluded_keys(text.value()) : text.error();
     if (!keys) {
-        return failure(keys.error().code, "cannot read which keys are disabled at the other instance from " + path_ + ": " +
-                                              keys.error().message +
+        return failure(keys.error().code, "cannot read which keys are disabled at the other instance from " + file_.path() +
+                                              ": " + keys.error().message +
                                               "; remove the file, and start this instance while the other one is running");
     }
     saved_ = keys.value();
@@ -82,7 +85,7 @@ void PeerExclusions::update(healthcheck::Configuration& configuration) {
     configuration.excluded = digest_of_list(ours);
     configuration.excluded_count = ours.disabled.size() + ours.deleted.size();
     configuration.peer_excluded = digest_of_list(theirs);
-    outdated_.notify_all();
+    save();
 }
 
 Task<Result<void>> PeerExclusions::take(std::string json) {
@@ -94,28 +97,18 @@ Task<Result<void>> PeerExclusions::take(std::string json) {
              keys.deleted.size());
     registry_.set_peer_exclusions(std::move(keys));
     on_change_();
-    co_await save();
+    save();
+    // The list applies in any case, and the writer reports a failure.
+    co_await file_.flush(clock_.steady() + kExclusionsFlushTime);
     co_return success();
 }
 
-duties::ExcludedKeys PeerExclusions::stored_form() const {
+void PeerExclusions::save() {
     duties::ExcludedKeys keys = registry_.peer_exclusions();
     if (!ever_disabled_.empty()) keys.enabled = ever_disabled_;
-    return keys;
-}
-
-Task<void> PeerExclusions::save() {
-    if (saving_ || is_saved()) co_return;
-    duties::ExcludedKeys keys = stored_form();
-    auto write = [path = path_, text = render_excluded_keys(keys)] { return write_private_file(path, text); };
-    saving_ = true;
-    const Result<void> written = co_await workers_.run(std::move(write));
-    saving_ = false;
-    if (written) {
-        saved_ = std::move(keys);
-    } else {
-        report("Cannot save which keys are disabled at the other instance in " + path_ + " yet, so a restart would lose that");
-    }
+    if (!saved_ || keys == *saved_ || settings_.check) return;
+    file_.store(render_excluded_keys(keys));
+    saved_ = std::move(keys);
 }
 
 void PeerExclusions::on_primary(const healthcheck::Configuration& ours, const healthcheck::Configuration& primary) {
@@ -146,8 +139,7 @@ void PeerExclusions::report(const std::string& problem) {
 
 Task<void> PeerExclusions::run() {
     for (;;) {
-        while (!must_fetch_ && !must_send_ && is_saved()) co_await outdated_.wait();
-        co_await save();
+        while (!must_fetch_ && !must_send_) co_await outdated_.wait();
         if (std::exchange(must_fetch_, false)) {
             std::string none;
             Result<std::string> list = co_await request(std::move(none));

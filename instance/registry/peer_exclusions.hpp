@@ -4,13 +4,14 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "healthcheck/drift.hpp"
 #include "instance/config/settings.hpp"
 #include "shared/base/notifier.hpp"
-#include "shared/base/worker_pool.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/net/http_client.hpp"
 
 namespace holdfast::instance {
@@ -18,7 +19,7 @@ namespace holdfast::instance {
 class PeerExclusions {
 public:
     // All references must outlive the object and its tasks. `on_change` is called when the registry has a new list.
-    PeerExclusions(Clock& clock, net::HttpClient& http, WorkerPool& workers, const Settings& settings,
+    PeerExclusions(Clock& clock, net::HttpClient& http, StateFiles& files, const Settings& settings,
                    duties::ValidatorRegistry& registry, std::function<void()> on_change);
 
     // Puts the stored copy into the registry. Fails if the file exists but cannot be read. Blocks on the disk.
@@ -33,21 +34,19 @@ public:
 
     // Secondary only: call with each response of the primary, while run() is active.
     void on_primary(const healthcheck::Configuration& ours, const healthcheck::Configuration& primary);
-    // Exchanges the lists, and repeats a failed write. Ends by cancellation.
+    // Exchanges the lists. Ends by cancellation.
     [[nodiscard]] Task<void> run();
 
 private:
     Clock& clock_;
     net::HttpClient& http_;
-    WorkerPool& workers_;
     const Settings& settings_;
     duties::ValidatorRegistry& registry_;
     std::function<void()> on_change_;
-    std::string path_;
+    StateFile file_;
     std::string own_;
-    std::set<PublicKey> ever_disabled_;  // here; stored as the copy's `enabled`
-    duties::ExcludedKeys saved_;
-    bool saving_{false};
+    std::set<PublicKey> ever_disabled_;          // here; stored as the copy's `enabled`
+    std::optional<duties::ExcludedKeys> saved_;  // empty until load() has succeeded
     bool must_fetch_{false};
     bool must_send_{false};
     SteadyTime send_at_{};
@@ -55,9 +54,7 @@ private:
     Notifier outdated_;
 
     [[nodiscard]] Task<Result<std::string>> request(std::string body);
-    [[nodiscard]] duties::ExcludedKeys stored_form() const;
-    [[nodiscard]] bool is_saved() const { return path_.empty() || stored_form() == saved_; }
-    [[nodiscard]] Task<void> save();
+    void save();
     void report(const std::string& problem);
 };
 

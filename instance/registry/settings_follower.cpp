@@ -56,7 +56,6 @@ void SettingsFollower::add_sources() {
         const auto same = [&](const Source& one) { return one.location == location && one.has_one_address == has_one_address; };
         if (location.empty() || std::ranges::any_of(sources_, same)) return;
         sources_.push_back({{location}, has_one_address});
-        if (!disk_) disk_ = std::make_unique<WorkerPool>(1);
         if (http_ || !duties::is_url(location)) return;
         net::HttpClientOptions options;
         options.connect_timeout = kFetchConnectTimeout;
@@ -98,7 +97,7 @@ Task<Result<SettingsFollower::Version>> SettingsFollower::read(std::string locat
         const Root digest = ethereum::sha256(octets_of(text));
         return Version{std::make_shared<const std::string>(std::move(text)), digest};
     };
-    co_return co_await disk_->run(std::move(work));
+    co_return co_await reader_.run(std::move(work));
 }
 
 Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
@@ -107,7 +106,7 @@ Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
         return parse_source(*text, location, has_one_address,
                             [&] { return in_use || duties::copy_has_settings(data_dir, location); });
     };
-    Result<duties::ProposerFile> parsed = co_await disk_->run(std::move(work));
+    Result<duties::ProposerFile> parsed = co_await reader_.run(std::move(work));
     if (!parsed) co_return parsed.error();
     const std::string name = duties::shown_source(source.location);
     for (const std::string& warning : parsed.value().warnings) log_warn("Proposer settings: {}", warning);
@@ -129,14 +128,11 @@ Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
     co_return success();
 }
 
-Task<Result<void>> SettingsFollower::keep_copy(Source& source, Version version) {
-    if (settings_.data_dir.empty() || settings_.check || source.kept == version.digest) co_return success();
-    auto work = [path = duties::last_good_path(settings_.data_dir, source.location), text = version.text] {
-        return write_private_file(path, *text);
-    };
-    Result<void> written = co_await disk_->run(std::move(work));
-    if (written) source.kept = version.digest;
-    co_return written;
+void SettingsFollower::keep_copy(Source& source, const Version& version) {
+    if (settings_.data_dir.empty() || settings_.check || source.kept == version.digest) return;
+    StateFile{files_, duties::last_good_path(settings_.data_dir, source.location)}.store(
+        [text = version.text] { return *text; });
+    source.kept = version.digest;
 }
 
 Task<Result<void>> SettingsFollower::update(Source& source) {
@@ -153,7 +149,8 @@ Task<Result<void>> SettingsFollower::update(Source& source) {
         const Result<void> applied = co_await apply(source, version.value());
         HOLDFAST_CO_TRY(applied);
     }
-    co_return co_await keep_copy(source, version.value());
+    keep_copy(source, version.value());
+    co_return success();
 }
 
 Task<Result<void>> SettingsFollower::load_source(Source& source) {
@@ -184,9 +181,8 @@ Task<Result<void>> SettingsFollower::load_source(Source& source) {
 
 Task<Result<void>> SettingsFollower::load() {
     if (!settings_.data_dir.empty()) {
-        if (!disk_) disk_ = std::make_unique<WorkerPool>(1);
         auto work = [path = settings_.data_dir + "/" + OverriddenEdits::kFileName] { return read_file(path, SIZE_MAX); };
-        const Result<std::string> accepted = co_await disk_->run(std::move(work));
+        const Result<std::string> accepted = co_await reader_.run(std::move(work));
         if (accepted) edits_ = OverriddenEdits{accepted.value()};
     }
     add_sources();
@@ -200,10 +196,11 @@ Task<Result<void>> SettingsFollower::load() {
 Task<void> SettingsFollower::run(std::function<void()> on_change) {
     add_sources();
     const Duration period = settings_.cluster->chain.slot_duration;
-    scan_edits();
-    co_await review_edits();
-    while (!sources_.empty() || edits_unsaved_ || !edits_.problem().empty()) {
+    scan_edits(date_options(settings_, clock_.now()));
+    review_edits(true);
+    while (!sources_.empty() || !edits_.problem().empty()) {
         co_await wait_for_next_period(clock_, period);
+        bool scanned = false;
         for (Source& source : sources_) {
             const std::optional<Root> before = source.applied;
             source.busy_since = clock_.steady();
@@ -213,30 +210,26 @@ Task<void> SettingsFollower::run(std::function<void()> on_change) {
             if (source.applied == before) continue;
             on_change();
             if (!source.has_one_address) report_unknown_keys();
-            scan_edits();
+            auto read_dates = [settings = settings_, now = clock_.now()] { return date_options(settings, now); };
+            const keymanager::OptionDates dates = co_await reader_.run(std::move(read_dates));
+            scan_edits(dates);
+            scanned = true;
         }
-        co_await review_edits();
+        review_edits(scanned);
     }
 }
 
-void SettingsFollower::scan_edits() {
-    edits_.scan(registry_, date_options(settings_, clock_.now()));
-    edits_unsaved_ = !settings_.data_dir.empty();
+void SettingsFollower::scan_edits(const keymanager::OptionDates& dates) {
+    edits_.scan(registry_, dates);
     if (!edits_.problem().empty()) log_warn("Proposer settings: {}", edits_.problem());
     const duties::ProposerSettings& proposers = registry_.proposers();
     if (!proposers.builders.empty() && !proposers.use_builder)
         log_warn("Builders are configured but not enabled by default; run `holdfast set --builder on`, or add --builder");
 }
 
-// The check `data_dir` reports a directory that cannot be written.
-Task<void> SettingsFollower::review_edits() {
+void SettingsFollower::review_edits(bool scanned) {
     const bool changed = edits_.review(registry_);
-    if (settings_.data_dir.empty() || !(changed || edits_unsaved_)) co_return;
-    auto work = [path = settings_.data_dir + "/" + OverriddenEdits::kFileName, text = edits_.render()] {
-        return write_private_file(path, text);
-    };
-    const Result<void> written = co_await disk_->run(std::move(work));
-    edits_unsaved_ = !written;
+    if (changed || scanned) StateDirectory{&files_, settings_.data_dir}.file(OverriddenEdits::kFileName).store(edits_.render());
 }
 
 void SettingsFollower::report_unknown_keys() const {

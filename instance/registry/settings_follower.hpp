@@ -1,5 +1,6 @@
 // Follows --proposer-settings and the fee recipient files, each a file or a URL, and feeds their changes to the registry. Files
-// are read and parsed on a dedicated thread. A version that is invalid or unreachable leaves the last valid one in use.
+// are read and parsed on a dedicated thread, because they may be on another file system than the state files. A version that is
+// invalid or unreachable leaves the last valid one in use.
 #pragma once
 
 #include <functional>
@@ -11,7 +12,7 @@
 #include "instance/config/overridden_edits.hpp"
 #include "instance/config/settings.hpp"
 #include "instance/registry/source_state.hpp"
-#include "shared/base/worker_pool.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/validator/health.hpp"
@@ -25,9 +26,10 @@ Task<void> wait_for_next_period(Clock& clock, Duration period);
 
 class SettingsFollower {
 public:
-    // `clock` and `settings` must outlive the object.
-    SettingsFollower(Executor executor, Clock& clock, const Settings& settings, duties::ValidatorRegistry& registry)
-        : executor_{std::move(executor)}, clock_{clock}, settings_{settings}, registry_{registry} {}
+    // The references must outlive the object.
+    SettingsFollower(Executor executor, Clock& clock, StateFiles& files, const Settings& settings,
+                     duties::ValidatorRegistry& registry)
+        : executor_{std::move(executor)}, clock_{clock}, files_{files}, settings_{settings}, registry_{registry} {}
 
     // Includes a source that another object follows in checks(). It must outlive every later call.
     void report_on(const SourceState& source) { other_sources_.push_back(&source); }
@@ -53,23 +55,23 @@ private:
 
     Executor executor_;
     Clock& clock_;
+    StateFiles& files_;
     const Settings& settings_;
     duties::ValidatorRegistry& registry_;
     std::vector<Source> sources_;
     std::vector<const SourceState*> other_sources_;
-    std::unique_ptr<WorkerPool> disk_;
+    FileThread reader_{executor_, clock_};
     std::unique_ptr<net::HttpClient> http_;
     OverriddenEdits edits_;
-    bool edits_unsaved_{false};
 
     void add_sources();
     Task<Result<Version>> read(std::string location);
     Task<Result<void>> apply(Source& source, Version version);
-    Task<Result<void>> keep_copy(Source& source, Version version);
+    void keep_copy(Source& source, const Version& version);
     Task<Result<void>> update(Source& source);
     Task<Result<void>> load_source(Source& source);
-    void scan_edits();
-    Task<void> review_edits();
+    void scan_edits(const keymanager::OptionDates& dates);
+    void review_edits(bool scanned);
     void report_unknown_keys() const;
 };
 

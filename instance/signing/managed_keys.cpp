@@ -60,14 +60,15 @@ Task<void> retry_key_sync(Clock& clock, keymanager::KeySync& key_sync, bool list
 
 // The number of threads is limited by the memory that decryption needs (signing/keystore_directory.hpp).
 ManagedKeys::ManagedKeys(Executor executor, Clock& clock, const Settings& settings, duties::ValidatorRegistry& registry,
-                         net::HttpClient& http, WorkerPool& workers, SignerMetrics& metrics, TaskGroup& background,
-                         ManagedKeysHooks hooks)
+                         net::HttpClient& http, WorkerPool& workers, StateFiles& files, SignerMetrics& metrics,
+                         TaskGroup& background, ManagedKeysHooks hooks)
     : executor_{std::move(executor)},
       clock_{clock},
       settings_{settings},
       registry_{registry},
       http_{http},
       workers_{workers},
+      files_{files},
       metrics_{metrics},
       background_{background},
       hooks_{std::move(hooks)},
@@ -79,8 +80,8 @@ ManagedKeys::ManagedKeys(Executor executor, Clock& clock, const Settings& settin
            api_sources()} {}
 
 keymanager::ManagerDependencies ManagedKeys::manager_dependencies() {
-    keymanager::ManagerDependencies deps{clock_,   decryption_pool_, protectors_, settings_.cluster->chain, settings_.instance,
-                                         new_run()};
+    keymanager::ManagerDependencies deps{
+        clock_, decryption_pool_, files_, protectors_, settings_.cluster->chain, settings_.instance, new_run()};
     deps.retired = {settings_.keymanager_retired.begin(), settings_.keymanager_retired.end()};
     deps.options = registry_.options().defaults;
     if (const auto& builders = registry_.options().builders)

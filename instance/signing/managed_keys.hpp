@@ -51,7 +51,7 @@ public:
     // `http` connects to the protectors and the other instance. Updates `registry` once begin() has completed. All
     // references must outlive the object.
     ManagedKeys(Executor executor, Clock& clock, const Settings& settings, duties::ValidatorRegistry& registry,
-                net::HttpClient& http, WorkerPool& workers, SignerMetrics& metrics, TaskGroup& background,
+                net::HttpClient& http, WorkerPool& workers, StateFiles& files, SignerMetrics& metrics, TaskGroup& background,
                 ManagedKeysHooks hooks);
 
     // Loads the stored keys and settings.
@@ -98,10 +98,11 @@ private:
     duties::ValidatorRegistry& registry_;
     net::HttpClient& http_;
     WorkerPool& workers_;
+    StateFiles& files_;
     SignerMetrics& metrics_;
     TaskGroup& background_;
     ManagedKeysHooks hooks_;
-    WorkerPool decryption_pool_;  // for keystore decryption and disk access
+    WorkerPool decryption_pool_;
     keymanager::HttpProtectors protectors_;
     keymanager::Manager manager_;
     keymanager::KeySync key_sync_{manager_};

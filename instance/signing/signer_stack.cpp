@@ -127,8 +127,9 @@ Task<Result<void>> SignerStack::load_managed() {
     hooks.on_keys = deps_.on_keys;
     hooks.on_settings = deps_.on_settings;
     hooks.signers = signer_hooks();
-    managed_ = std::make_unique<ManagedKeys>(deps_.executor, deps_.clock, deps_.settings, deps_.registry, deps_.cluster_http,
-                                             deps_.workers, deps_.signer_metrics, deps_.background, std::move(hooks));
+    managed_ =
+        std::make_unique<ManagedKeys>(deps_.executor, deps_.clock, deps_.settings, deps_.registry, deps_.cluster_http,
+                                      deps_.workers, deps_.files, deps_.signer_metrics, deps_.background, std::move(hooks));
     co_return co_await managed_->begin();
 }
 

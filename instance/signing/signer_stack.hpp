@@ -31,6 +31,7 @@ struct SignerStackDependencies {
     const Settings& settings;
     duties::ValidatorRegistry& registry;
     WorkerPool& workers;
+    StateFiles& files;
     net::HttpClient& cluster_http;
     SignerMetrics& signer_metrics;
     validator::EngineMetrics& engine_metrics;

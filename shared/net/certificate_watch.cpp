@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "shared/base/file_stamps.hpp"
 #include "shared/base/log.hpp"
 #include "shared/net/certificates.hpp"
 #include "shared/net/client_tls.hpp"
@@ -40,6 +41,7 @@ Task<void> CertificateWatch::run(Clock& clock) {
 
 void CertificateWatch::renew(WallTime now) {
     if (!files_) return;
+    forget_file_stamps();
     const std::string read_now = stamps_of(*files_);
     const Result<void> reloaded = reload_();
     if (reloaded) {

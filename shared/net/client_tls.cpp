@@ -3,9 +3,9 @@
 #include <openssl/crypto.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
-#include <sys/stat.h>
 
 #include "shared/base/file.hpp"
+#include "shared/base/file_stamps.hpp"
 #include "shared/base/log.hpp"
 #include "shared/net/openssl.hpp"
 
@@ -72,12 +72,7 @@ std::shared_ptr<const TlsPemData> ClientTls::texts() {
     return texts_;
 }
 
-std::string stamp_of(const std::string& file) {
-    struct stat found {};
-    if (file.empty() || ::stat(file.c_str(), &found) != 0) return "none;";
-    return std::to_string(found.st_ino) + "," + std::to_string(found.st_size) + "," + std::to_string(found.st_mtim.tv_sec) +
-           "," + std::to_string(found.st_mtim.tv_nsec) + ";";
-}
+std::string stamp_of(const std::string& file) { return file_stamp(file); }
 
 std::string stamps_of(const TlsFiles& files) {
     return stamp_of(files.ca_file) + stamp_of(files.certificate_file) + stamp_of(files.key_file);

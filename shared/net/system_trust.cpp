@@ -1,11 +1,11 @@
 #include "shared/net/system_trust.hpp"
 
 #include <openssl/err.h>
-#include <unistd.h>
 
 #include <array>
 #include <string>
 
+#include "shared/base/file_stamps.hpp"
 #include "shared/net/client_tls.hpp"
 #include "shared/net/openssl.hpp"
 
@@ -25,9 +25,9 @@ std::string default_location(CURL* easy, CURLINFO which) {
 std::string system_bundle(CURL* easy) {
     static constexpr std::array kOtherBundles{"/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/ca-bundle.pem"};
     std::string bundle = default_location(easy, CURLINFO_CAINFO);
-    if (::access(bundle.c_str(), F_OK) == 0) return bundle;
+    if (file_stamp(bundle) != kMissingFileStamp) return bundle;
     for (const char* other : kOtherBundles) {
-        if (::access(other, F_OK) == 0) return other;
+        if (file_stamp(other) != kMissingFileStamp) return other;
     }
     return bundle;
 }

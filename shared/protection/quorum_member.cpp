@@ -6,6 +6,7 @@
 #include "shared/net/url.hpp"
 #include "shared/protection/admin/key_record.hpp"
 #include "shared/protection/release_check.hpp"
+#include "shared/protection/reports/disk_header.hpp"
 #include "shared/protection/reports/error_message.hpp"
 #include "shared/protection/stops/dispute_messages.hpp"
 #include "shared/protection/stops/halt_messages.hpp"
@@ -79,9 +80,14 @@ Result<std::string> QuorumMember::take_body(Result<net::HttpResponse> response, 
     idles_ = false;
     if (!response) {
         status_.unsupported_release = false;
+        // A request that needs the disk times out, but a heartbeat does not.
+        if (patient || response.error().code != ErrorCode::kTimeout) status_.disk = DiskFault::kNone;
         return std::move(response).error();
     }
     note_idling(response.value());
+    const DiskFault disk = parse_disk_header(net::find_header(response.value().headers, kDiskHeader).value_or(""));
+    // A slow disk explained the timeouts, and has recovered.
+    if (std::exchange(status_.disk, disk) == DiskFault::kSlow && disk == DiskFault::kNone) timeouts_ = 0;
     if (response.value().status == kConflict) status_.foreign = true;
     if (!response.value().ok()) return status_failure(response.value());
     // The time of an answer that was read late says little.

@@ -177,31 +177,23 @@ Result<KeptDuties> decode_duties(std::string_view text, const Root& chain, const
     }
 }
 
-DutyCache::DutyCache(const std::string& directory)
-    : path_{directory.empty() ? "" : directory + "/" + kFileName}, disk_{directory.empty() ? 0U : 1U} {}
-
 Task<std::optional<KeptDuties>> DutyCache::load(Root chain, std::vector<PublicKey> keys) {
     if (!on()) co_return std::nullopt;
-    auto work = [path = path_, chain, keys = std::move(keys)]() -> std::unique_ptr<Result<KeptDuties>> {
+    auto work = [path = file_.path(), chain, keys = std::move(keys)]() -> std::unique_ptr<Result<KeptDuties>> {
         const Result<std::string> text = read_file(path, kBytesMax);
         if (!text) return std::make_unique<Result<KeptDuties>>(text.error());
         return std::make_unique<Result<KeptDuties>>(decode_duties(text.value(), chain, keys));
     };
-    const std::unique_ptr<Result<KeptDuties>> result = co_await disk_.run(std::move(work));
+    const std::unique_ptr<Result<KeptDuties>> result = co_await file_.reader().run(std::move(work));
     if (*result) co_return std::move(*result).value();
     if (result->error().code != ErrorCode::kNotFound) {
-        log_warn("Ignoring the duty cache {}: {}", path_, result->error().message);
+        log_warn("Ignoring the duty cache {}: {}", file_.path(), result->error().message);
     }
     co_return std::nullopt;
 }
 
-Task<void> DutyCache::store(KeptDuties duties, std::vector<PublicKey> keys) {
-    if (!on()) co_return;
-    auto work = [path = path_, duties = std::move(duties), keys = std::move(keys)] {
-        return std::make_unique<Result<void>>(write_private_file(path, encode(duties, keys)));
-    };
-    const std::unique_ptr<Result<void>> written = co_await disk_.run(std::move(work));
-    if (!*written) log_warn("Cannot write the duty cache: {}", written->error().message);
+void DutyCache::store(KeptDuties duties, std::vector<PublicKey> keys) const {
+    file_.store([duties = std::move(duties), keys = std::move(keys)] { return encode(duties, keys); });
 }
 
 }  // namespace holdfast::validator

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "shared/base/worker_pool.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/beacon/messages/attesting_types.hpp"
 #include "shared/beacon/messages/chain_types.hpp"
 #include "shared/beacon/messages/proposers.hpp"
@@ -35,17 +35,16 @@ public:
     static constexpr const char* kFileName = "duties.json";
 
     // In that directory; empty: nothing is kept.
-    explicit DutyCache(const std::string& directory);
+    explicit DutyCache(const StateDirectory& directory) : file_{directory.file(kFileName)} {}
 
-    [[nodiscard]] bool on() const { return !path_.empty(); }
+    [[nodiscard]] bool on() const { return file_.enabled(); }
     // Nothing if there is none. A file that can't be used is left aside with a warning.
     Task<std::optional<KeptDuties>> load(Root chain, std::vector<PublicKey> keys);
-    // Replaces the file. A failure only warns.
-    Task<void> store(KeptDuties duties, std::vector<PublicKey> keys);
+    // Replaces the file.
+    void store(KeptDuties duties, std::vector<PublicKey> keys) const;
 
 private:
-    std::string path_;
-    WorkerPool disk_;
+    StateFile file_;
 };
 
 }  // namespace holdfast::validator

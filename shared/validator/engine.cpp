@@ -361,7 +361,7 @@ Task<void> Engine::keep_duties() {
             duties.chain = nodes_.genesis().validators_root;
             duties.validators = validators_.on_chain();
             std::vector<PublicKey> keys = validators_.keys();
-            co_await cache_.store(std::move(duties), std::move(keys));
+            cache_.store(std::move(duties), std::move(keys));
             written = std::move(state);
         }
         co_await sleep_until_at_most(clock_, next, slot);

@@ -45,7 +45,7 @@ struct EngineOptions {
     duties::ProposalOptions proposal{};
     duties::ProposerSettings proposers{};
     EngineSafetyOptions safety{};
-    std::string data_dir{};                          // where duties are kept over a restart; empty: nowhere
+    StateDirectory data_dir{};                       // where duties are kept over a restart; empty: nowhere
     Duration read_records{std::chrono::seconds{5}};  // so long the start waits for what protectors know of our keys
     Duration call_timeout{std::chrono::seconds{10}};
     Duration retry{std::chrono::milliseconds{500}};
@@ -54,7 +54,7 @@ struct EngineOptions {
     // no more than so many signatures: those were published long ago.
     std::size_t old_votes_max{2048};
     std::optional<SplitOptions> split{};  // nothing in shared mode and for distributed validators
-    std::string fee_recipients_dir{};     // see duties::FeeRecipientStore
+    StateDirectory fee_recipients_dir{};  // see duties::FeeRecipientStore
 };
 
 struct EngineHooks {

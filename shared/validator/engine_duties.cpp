@@ -198,7 +198,6 @@ void EngineDuties::follow(TaskGroup& background) {
     post_subscriptions();
     notices_.start();
     background.spawn("proposer preparation", preparation_.run());
-    background.spawn("fee recipients file", preparation_.store().run());
     background.spawn("duty cross-check", cross_check_.run());
     background.spawn("checkpoint disputes", disputes_.keep_in_sync());
     background.spawn("beacon node disagreements", disputes_.examine_disagreements());

@@ -36,7 +36,7 @@ struct EngineDutiesOptions {
     Duration call_timeout{std::chrono::seconds{10}};
     duties::SelectionProofs::AskOther ask_who_aggregates{};  // the instance on duty; empty: there is none to ask
     AgreementPeers* peers{nullptr};                          // null if this instance decides alone
-    std::string fee_recipients_dir{};                        // see duties::FeeRecipientStore
+    StateDirectory fee_recipients_dir{};                     // see duties::FeeRecipientStore
 };
 
 struct EngineDutiesObservers {

@@ -55,9 +55,7 @@ void EngineSafety::on_halts(const HaltWatch::Change& change) {
 
 void EngineSafety::follow(TaskGroup& background, const duties::DutyBook& duties) {
     background.spawn("halts", halts_.run());
-    background.spawn("halts file", halts_.keep_file());
     background.spawn("evidence", evidence_.run(background));
-    background.spawn("evidence file", evidence_.keep_file());
     background.spawn("doppelganger detection", doppelganger_.run());
     background.spawn("doppelgangers in new blocks", doppelganger_.monitor(duties));
     background.spawn("slashing detection", slashing_.run());

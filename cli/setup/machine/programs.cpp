@@ -12,7 +12,9 @@
 #include <system_error>
 
 #include "cli/ask.hpp"
+#include "cli/run/environment.hpp"
 #include "cli/setup/machine/machine_files.hpp"
+#include "shared/base/log_queue.hpp"
 #include "shared/base/types.hpp"
 
 namespace holdfast::cli {
@@ -75,9 +77,14 @@ Result<ProgramResult> run_program(const Argv& argv, bool own_session) {
 
 Result<pid_t> start_program(const Argv& argv, const fs::path& log) {
     HOLDFAST_TRY(make_folder_at(log.parent_path(), Access::kPublic));
-    const int file = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    const int file = ::open(log.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (file < 0) return failure(ErrorCode::kIo, "cannot write " + log.string());
-    Result<pid_t> process = spawn_program(argv, options_for_output(file, /*own_session=*/true));
+    constexpr std::size_t kLogBytesMax = std::size_t{16} << 20U;
+    std::vector<std::string> environment = process_environment();
+    // Last, so that a limit from the caller's environment takes precedence.
+    environment.push_back(std::string{kLogBytesMaxVariable} + "=" + std::to_string(kLogBytesMax));
+    Result<pid_t> process =
+        spawn_program(argv, options_for_output(file, /*own_session=*/true), {.environment = std::move(environment)});
     ::close(file);
     return process;
 }

@@ -1,10 +1,10 @@
-// Keeps a FeeRecipientHistory across restarts. A file that cannot be read or written only causes a warning.
+// Keeps a FeeRecipientHistory across restarts. A file that cannot be read only causes a warning.
 #pragma once
 
-#include <string>
+#include <cstdint>
+#include <vector>
 
-#include "shared/base/notifier.hpp"
-#include "shared/base/worker_pool.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/duties/proposal/fee_recipient_history.hpp"
 
 namespace holdfast::duties {
@@ -12,23 +12,18 @@ namespace holdfast::duties {
 class FeeRecipientStore {
 public:
     // With an empty `directory`, nothing is stored.
-    FeeRecipientStore(Clock& clock, const std::string& directory);
+    explicit FeeRecipientStore(const StateDirectory& directory) : file_{directory.file(FeeRecipientHistory::kFileName)} {}
 
-    // Replaces the history with the stored one. Call it before run().
+    // Replaces the history with the stored one. Nothing is stored before that.
     Task<void> load();
-    // Writes each change, until it is cancelled.
-    Task<void> run();
     // See FeeRecipientHistory::update().
     void update(const std::vector<beacon::ProposerPreparation>& configured, Slot now, std::uint64_t slots);
     [[nodiscard]] const FeeRecipientHistory& history() const { return history_; }
 
 private:
-    Clock& clock_;
-    std::string path_;
+    StateFile file_;
     FeeRecipientHistory history_;
-    bool unsaved_{false};
-    Notifier changed_;
-    WorkerPool disk_;
+    bool loaded_{false};
 };
 
 }  // namespace holdfast::duties

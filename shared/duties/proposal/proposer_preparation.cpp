@@ -49,7 +49,7 @@ ProposerPreparation::ProposerPreparation(const DutyParts& parts, PreparationSend
       proposals_{std::move(proposals)},
       options_{std::move(options)},
       registrations_{parts, notices, settings, std::move(validators), options_.version, options_.registrations_per_request},
-      store_{parts.clock, options_.history_dir} {}
+      store_{options_.history_dir} {}
 
 Task<void> ProposerPreparation::run() {
     recorded_for_.reset();  // the store has been loaded since

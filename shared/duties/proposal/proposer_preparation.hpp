@@ -29,7 +29,7 @@ struct PreparationOptions {
     std::size_t preparations_per_request{5000};
     // Another number when `payees` are others than before. Without it they are looked through in every slot.
     std::function<std::uint64_t()> version{};
-    std::string history_dir{};  // see FeeRecipientStore
+    StateDirectory history_dir{};  // see FeeRecipientStore
 };
 
 struct PreparationCounters {

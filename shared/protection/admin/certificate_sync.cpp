@@ -6,7 +6,6 @@
 
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
-#include "shared/base/log_throttle.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/net/peer_certificates.hpp"
 
@@ -18,27 +17,20 @@ constexpr Duration kCertificateSyncInterval = std::chrono::seconds{5};
 
 std::string etag_of(const std::string& tag) { return '"' + tag + '"'; }
 
-// False while the directory is missing: a protector creates it only together with its database.
-Result<bool> store_certificates(const std::filesystem::path& file, const std::string& text) {
-    if (std::error_code error; !std::filesystem::exists(file.parent_path(), error) && !error) return false;
-    HOLDFAST_TRY(write_file(file.string(), text, {.owner_of = file.parent_path().string()}));
-    return true;
-}
-
 }  // namespace
 
-CertificateSync::CertificateSync(const Executor& executor, Clock& clock, WorkerPool& workers,
-                                 const std::optional<net::TlsFiles>& files)
-    : clock_{clock}, workers_{workers} {
+CertificateSync::CertificateSync(const Executor& executor, Clock& clock, const std::optional<net::TlsFiles>& files)
+    : clock_{clock} {
     if (!files) return;
     certificates_ = std::make_shared<net::PeerCertificates>(*files, [changed = changed_] { changed->raise(); });
     http_ = net::make_http_client(
         executor, clock, {.tls = *files, .response_bytes_max = kPeerCertificatesBytesMax, .peer_certificates = certificates_});
 }
 
-void CertificateSync::load(const std::string& directory) {
-    if (!certificates_ || directory.empty()) return;
-    file_ = directory + "/" + kPeerCertificatesFile;
+void CertificateSync::load(const StateDirectory& directory) {
+    if (!certificates_ || directory.path.empty()) return;
+    state_files_ = directory.files;
+    file_ = directory.path + "/" + kPeerCertificatesFile;
     const Result<std::string> text = read_file(file_, kPeerCertificatesBytesMax);
     if (!text && text.error().code == ErrorCode::kNotFound) return;
     if (text) stored_ = text.value();
@@ -92,8 +84,21 @@ Task<void> CertificateSync::follow(std::string url) {
     }
 }
 
+// Does nothing while the directory is missing: a protector creates it only together with its database.
+Task<void> CertificateSync::store() {
+    const std::string directory = std::filesystem::path{file_}.parent_path().string();
+    auto look = [directory] {
+        std::error_code error;
+        return !std::filesystem::exists(directory, error) && !error;
+    };
+    const bool is_missing = co_await state_files_->reader().run(std::move(look));
+    if (is_missing) co_return;
+    stored_ = certificates_->pem();
+    state_files_->store(file_,
+                        [file = file_, text = stored_, directory] { return write_file(file, text, {.owner_of = directory}); });
+}
+
 Task<void> CertificateSync::record_changes() {
-    LogThrottle throttle;
     net::KeyIds logged;
     for (;;) {
         certificates_->refresh();
@@ -101,14 +106,7 @@ Task<void> CertificateSync::record_changes() {
             if (logged.insert(replacement.first).second)
                 log_info("{} has been replaced: the previous machine's keys are refused", replacement.second);
         }
-        if (!file_.empty() && certificates_->pem() != stored_) {
-            const std::string text = certificates_->pem();
-            auto work = [file = file_, text] { return store_certificates(file, text); };
-            const Result<bool> written = co_await workers_.run(std::move(work));
-            if (written && written.value()) stored_ = text;
-            if (!written && throttle.on_failure(file_, clock_.steady()))
-                log_warn("Cannot store the peers' certificates; retrying: {}", written.error().message);
-        }
+        if (!file_.empty() && certificates_->pem() != stored_) co_await store();
         co_await changed_->wait_until(clock_, next_aligned_tick(clock_.steady(), kCertificateSyncInterval));
     }
 }

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "shared/base/notifier.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/base/task_group.hpp"
-#include "shared/base/worker_pool.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/net/http_server.hpp"
 #include "shared/protection/cluster.hpp"
@@ -22,14 +22,14 @@ inline constexpr std::size_t kPeerCertificatesBytesMax = 1U << 20U;
 
 class CertificateSync {
 public:
-    // Without `files` (no TLS), it does nothing. `clock` and `workers` must outlive it.
-    CertificateSync(const Executor& executor, Clock& clock, WorkerPool& workers, const std::optional<net::TlsFiles>& files);
+    // Without `files` (no TLS), it does nothing. `clock` must outlive it.
+    CertificateSync(const Executor& executor, Clock& clock, const std::optional<net::TlsFiles>& files);
 
     // For the program's clients and servers within the cluster. Null without TLS.
     [[nodiscard]] const std::shared_ptr<net::PeerCertificates>& certificates() const { return certificates_; }
 
     // Call this before the first connection. Without it, or with an empty `directory`, nothing is stored.
-    void load(const std::string& directory);
+    void load(const StateDirectory& directory);
     // Runs in `group` until that is cancelled. `own_member`: a protector that need not be queried.
     void start(TaskGroup& group, const Cluster& cluster, const std::string& own_member = {});
 
@@ -43,15 +43,16 @@ public:
 
 private:
     Clock& clock_;
-    WorkerPool& workers_;
     std::shared_ptr<WorkSignal> changed_{std::make_shared<WorkSignal>()};
     std::shared_ptr<net::PeerCertificates> certificates_;
     std::unique_ptr<net::HttpClient> http_;  // its own, so that it never occupies a connection that a duty needs
+    StateFiles* state_files_{nullptr};
     std::string file_;
     std::string stored_;
     std::map<std::string, std::string> tags_;  // by protector URL, received since its last turn
 
     Task<void> follow(std::string url);
+    Task<void> store();
     Task<void> record_changes();
 };
 

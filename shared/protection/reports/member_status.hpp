@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "shared/base/disk_state.hpp"
 #include "shared/base/time.hpp"
 #include "shared/protection/cluster.hpp"
 #include "shared/protection/generation.hpp"
@@ -48,6 +49,8 @@ struct MemberStatus {
     bool dissents{false};
     // It runs, but its release is refused (release_check.hpp). It then counts as unreachable.
     bool unsupported_release{false};
+    // As it last reported, if it still responds to heartbeats. For reports only.
+    DiskFault disk{DiskFault::kNone};
 
     // It responds with verdicts and promises, although they may all be refusals.
     [[nodiscard]] bool decides() const {

@@ -32,34 +32,17 @@ EvidenceWatch::EvidenceWatch(Clock& clock, beacon::BeaconNodes& nodes, const Evi
     : clock_{clock},
       nodes_{nodes},
       options_{options},
-      file_{options.data_dir.empty() ? "" : options.data_dir + "/" + kFileName},
+      file_{options.data_dir.file(kFileName)},
       book_{nodes.spec().slot_duration(), nodes.spec().slots_per_epoch()},
       scanner_{clock, nodes} {
-    if (file_.empty() || !in_force(SafetyRule::kDenialsAreStored)) return;
-    const Result<std::string> text = read_file(file_, kEvidenceFileBytesMax);
+    if (!file_.enabled() || !in_force(SafetyRule::kDenialsAreStored)) return;
+    const Result<std::string> text = read_file(file_.path(), kEvidenceFileBytesMax);
     Result<std::vector<Evidence>> stored = text ? parse_evidence_file(text.value(), clock) : text.error();
     if (stored) {
         for (Evidence& evidence : stored.value()) book_.restore(std::move(evidence), clock.steady());
     } else if (stored.error().code != ErrorCode::kNotFound) {
-        log_error("Cannot read {}: {}; evidence that a beacon node still shows will be checked again", file_,
+        log_error("Cannot read {}: {}; evidence that a beacon node still shows will be checked again", file_.path(),
                   stored.error().message);
-    }
-}
-
-Task<void> EvidenceWatch::keep_file() {
-    if (file_.empty()) co_return;
-    for (bool failing = false;;) {
-        while (!unsaved_) co_await changed_.wait();
-        unsaved_ = false;
-        if (!disk_) disk_.emplace(1U);
-        auto work = [file = file_, text = render_evidence_file(book_, clock_)] { return write_private_file(file, text); };
-        const Result<void> written = co_await disk_->run(std::move(work));
-        if (!written && !failing)
-            log_warn("Cannot store evidence and denials, so a restart will lose them: {}", written.error().message);
-        failing = !written;
-        if (written) continue;
-        unsaved_ = true;
-        co_await sleep_for(clock_, slot());
     }
 }
 
@@ -95,7 +78,7 @@ void EvidenceWatch::settle(Duration elapsed) {
     const EvidenceBook::Change change = book_.settle(nodes, elapsed, clock_.steady());
     if (!change.any) return;
     for (const Listener& listener : listeners_) listener(change.proven);
-    unsaved_ = true;
+    if (file_.enabled()) file_.store(render_evidence_file(book_, clock_));
     ask_again_now();
 }
 

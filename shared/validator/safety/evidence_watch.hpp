@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "shared/base/notifier.hpp"
-#include "shared/base/worker_pool.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/validator/safety/chain_scan.hpp"
 #include "shared/validator/safety/evidence_messages.hpp"
@@ -21,8 +21,8 @@ namespace holdfast::validator {
 [[nodiscard]] Claim claim_of(const PublicKey& key, const Sighting& sighting);
 
 struct EvidenceOptions {
-    std::string data_dir{};  // empty: a restart forgets evidence and denials
-    bool has_peer{false};    // another instance may deny evidence
+    StateDirectory data_dir{};  // empty: a restart forgets evidence and denials
+    bool has_peer{false};       // another instance may deny evidence
 };
 
 class EvidenceWatch {
@@ -40,9 +40,8 @@ public:
     void forget_slashing(const PublicKey& key) { book_.forget_slashing(key); }
     void settle(Duration elapsed = {});
 
-    // Both run until cancelled. `requests` gets the tasks that query the nodes.
+    // Runs until cancelled. `requests` gets the tasks that query the nodes.
     Task<void> run(TaskGroup& requests);
-    Task<void> keep_file();
 
     // Whether there are claims for the other instance to check.
     [[nodiscard]] bool has_claims() const;
@@ -60,8 +59,7 @@ private:
     Clock& clock_;
     beacon::BeaconNodes& nodes_;
     EvidenceOptions options_;
-    std::string file_;
-    std::optional<WorkerPool> disk_;  // most instances never have evidence
+    StateFile file_;
     EvidenceBook book_;
     ChainScanner scanner_;
     std::vector<Listener> listeners_;
@@ -70,7 +68,6 @@ private:
     std::map<Claim, NodeReports> peer_claims_;  // with our nodes' reports
     SteadyTime peer_heard_{};
     std::size_t peer_nodes_{0};
-    bool unsaved_{false};
     Notifier changed_;
 
     [[nodiscard]] Duration slot() const { return nodes_.spec().slot_duration(); }

@@ -17,8 +17,6 @@ namespace {
 
 using protection::HaltRecord;
 
-constexpr Duration kHaltsFileRetry = std::chrono::minutes{1};
-
 std::string explain_halt(const HaltRecord& halt) {
     return describe(halt) + "; " + std::string{protection::halt_remedy(halt.reason)};
 }
@@ -44,23 +42,23 @@ HaltWatch::HaltWatch(Clock& clock, protection::QuorumClient& quorum, ethereum::C
       keys_{std::move(keys)},
       on_change_{std::move(on_change)},
       call_timeout_{options.call_timeout},
-      file_{options.data_dir.empty() ? "" : options.data_dir + "/" + kFileName},
-      disk_{file_.empty() ? 0U : 1U} {}
+      file_{options.data_dir.file(kFileName)} {}
 
 Task<void> HaltWatch::begin(SteadyTime deadline) {
-    if (!file_.empty() && in_force(SafetyRule::kInstanceStoresHalts)) co_await load();
+    if (file_.enabled() && in_force(SafetyRule::kInstanceStoresHalts)) co_await load();
+    loaded_ = true;
     co_await exchange(deadline);
 }
 
 Task<void> HaltWatch::load() {
-    auto work = [file = file_]() -> Result<protection::HaltsFile> {
+    auto work = [file = file_.path()]() -> Result<protection::HaltsFile> {
         HOLDFAST_TRY(const std::string text, read_file(file, protection::kHaltsFileBytesMax));
         return protection::parse_halts_file(text);
     };
-    const Result<protection::HaltsFile> stored = co_await disk_.run(std::move(work));
+    const Result<protection::HaltsFile> stored = co_await file_.reader().run(std::move(work));
     if (!stored) {
         if (stored.error().code != ErrorCode::kNotFound)
-            log_error("Cannot read {}: {}; using the protectors' copy of the halts", file_, stored.error().message);
+            log_error("Cannot read {}: {}; using the protectors' copy of the halts", file_.path(), stored.error().message);
         co_return;
     }
     for (const PublicKey& key : stored.value().flagged) flagged_.emplace(key, WallTime{});
@@ -68,26 +66,14 @@ Task<void> HaltWatch::load() {
     if (in_force(SafetyRule::kClearanceIsStored)) cleared_ = stored.value().cleared;
     const auto before = records_;
     merge(stored.value().records);
-    unsaved_ = false;
     update_loaded_keys(*before);
 }
 
-Task<void> HaltWatch::keep_file() {
-    if (file_.empty()) co_return;
-    for (;;) {
-        while (!unsaved_) co_await changed_.wait();
-        unsaved_ = false;
-        protection::HaltsFile content{records_->all(), {}, doubt_, cleared_};
-        for (const auto& [key, since] : flagged_) content.flagged.push_back(key);
-        auto work = [file = file_, content = std::move(content)] { return write_private_file(file, render(content)); };
-        const Result<void> written = co_await disk_.run(std::move(work));
-        if (!written && !write_fails_)
-            log_warn("Cannot store the halts: {}. They are obeyed, and the protectors keep them", written.error().message);
-        write_fails_ = !written;
-        if (written) continue;
-        unsaved_ = true;
-        co_await changed_.wait_until(clock_, clock_.steady() + kHaltsFileRetry);
-    }
+void HaltWatch::store() const {
+    if (!loaded_ || !file_.enabled()) return;
+    protection::HaltsFile content{records_->all(), {}, doubt_, cleared_};
+    for (const auto& [key, since] : flagged_) content.flagged.push_back(key);
+    file_.store([content = std::move(content)] { return render(content); });
 }
 
 // Late in the slot, when its duties are done and a lift or halt is in time for the next one.
@@ -115,7 +101,7 @@ Task<void> HaltWatch::exchange(SteadyTime deadline) {
         known_ = true;
     }
     if (!changed) co_return;
-    unsaved_ = true;
+    store();
     update_loaded_keys(*before);
 }
 
@@ -162,21 +148,26 @@ void HaltWatch::on_keys(const std::vector<PublicKey>& removed) {
 
 void HaltWatch::set_doubt(Epoch epoch) {
     doubt_ = epoch;
-    unsaved_ = true;
-    changed_.notify_all();
+    store();
 }
 
 void HaltWatch::set_cleared(std::map<PublicKey, Epoch> cleared) {
     if (cleared == cleared_) return;
     cleared_ = std::move(cleared);
-    unsaved_ = true;
-    changed_.notify_all();
+    store();
 }
 
 void HaltWatch::apply(const std::vector<HaltRecord>& changes) {
     const auto before = records_;
-    if (merge(changes)) unsent_ = true;
+    add(changes);
     update_loaded_keys(*before);
+}
+
+// For changes that begin at this instance.
+void HaltWatch::add(const std::vector<HaltRecord>& changes) {
+    if (!merge(changes)) return;
+    unsent_ = true;
+    store();
 }
 
 // Replaces the records, because requests in flight still read the previous ones.
@@ -191,7 +182,6 @@ bool HaltWatch::merge(const std::vector<HaltRecord>& changes) {
         log_line(by_operator ? LogLevel::kWarn : LogLevel::kError, "Halted " + scope + ": " + explain_halt(*halt));
     }
     records_ = std::move(merged);
-    unsaved_ = true;
     return true;
 }
 
@@ -201,7 +191,7 @@ void HaltWatch::update_loaded_keys(const protection::HaltRecords& before) {
         std::vector<PublicKey> keys;
         for (const PublicKey& key : keys_()) keys.push_back(quorum_.recorded_key(key));
         std::erase_if(keys, [this](const PublicKey& key) { return flagged_.contains(key); });
-        if (merge(records_->list_covered(keys))) unsent_ = true;
+        add(records_->list_covered(keys));
     }
     Change change;
     const auto halted_before = std::exchange(halted_, {});
@@ -238,7 +228,7 @@ void HaltWatch::import_now(const std::vector<PublicKey>& resumed) {
     for (const PublicKey& key : resumed) {
         if (unless_imported_since(key, spec_.epoch_of(slots_.slot_at(now)))) keys.push_back(quorum_.recorded_key(key));
     }
-    if (!keys.empty() && merge({removal_of(keys, now)})) unsent_ = true;
+    if (!keys.empty()) add({removal_of(keys, now)});
 }
 
 std::optional<HaltWatch::Reason> HaltWatch::reason(const PublicKey& key) const {

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "shared/base/notifier.hpp"
-#include "shared/base/worker_pool.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/ethereum/chain_spec.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/protection/stops/halt_records.hpp"
@@ -23,7 +23,7 @@
 namespace holdfast::validator {
 
 struct HaltOptions {
-    std::string data_dir{};  // empty: only the protectors store the halts
+    StateDirectory data_dir{};  // empty: only the protectors store the halts
     Duration call_timeout{std::chrono::seconds{5}};
 };
 
@@ -47,9 +47,8 @@ public:
     // Reads the file and asks the protectors once. Returns by `deadline`.
     Task<void> begin(SteadyTime deadline);
     Task<void> exchange(SteadyTime deadline);
-    // Both run until cancelled. They are separate, so that a slow disk does not delay a halt.
+    // Runs until cancelled.
     Task<void> run();
-    Task<void> keep_file();
 
     // These take effect at once. Repeating an id has no effect, even after a lift.
     void halt_keys(protection::HaltId id, Reason reason, const std::vector<PublicKey>& keys, std::string evidence);
@@ -67,7 +66,7 @@ public:
     [[nodiscard]] std::optional<Epoch> doubt() const { return doubt_; }
     [[nodiscard]] const std::map<PublicKey, Epoch>& cleared() const { return cleared_; }
     // False without a data directory, and while the file cannot be written.
-    [[nodiscard]] bool stores() const { return !file_.empty() && !write_fails_; }
+    [[nodiscard]] bool stores() const { return file_.kept(); }
     // Of a loaded key.
     [[nodiscard]] bool halted(const PublicKey& key) const { return halted_.contains(key); }
     [[nodiscard]] std::optional<Reason> reason(const PublicKey& key) const;
@@ -92,8 +91,7 @@ private:
     std::function<const std::vector<PublicKey>&()> keys_;
     std::function<void(const Change&)> on_change_;
     Duration call_timeout_;
-    std::string file_;
-    WorkerPool disk_;
+    StateFile file_;
     // Both name keys as the protectors do: a DV node halts its shares.
     std::shared_ptr<const protection::HaltRecords> records_{std::make_shared<const protection::HaltRecords>()};
     std::map<PublicKey, WallTime> flagged_;  // halted at the protectors without a record, and since when
@@ -102,14 +100,15 @@ private:
     // Derived, for the loaded keys:
     std::unordered_map<PublicKey, Reason> halted_;
     std::map<Reason, std::string> explanations_;
+    bool loaded_{false};  // until then, a write would replace what the file has
     bool known_{false};
     bool unsent_{false};
-    bool unsaved_{false};
-    bool write_fails_{false};
     Notifier changed_;
 
     Task<void> load();
+    void store() const;
     void apply(const std::vector<protection::HaltRecord>& changes);
+    void add(const std::vector<protection::HaltRecord>& changes);
     bool merge(const std::vector<protection::HaltRecord>& changes);
     [[nodiscard]] std::vector<protection::HaltRecord> follow_flags(const protection::HaltExchange& exchange);
     void update_loaded_keys(const protection::HaltRecords& before);

@@ -3,8 +3,7 @@
 
 #include <string>
 
-#include "shared/base/notifier.hpp"
-#include "shared/base/worker_pool.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/validator/split/hold_messages.hpp"
 
 namespace holdfast::validator {
@@ -13,28 +12,20 @@ class HoldFile {
 public:
     static constexpr const char* kName = "chain-split.json";
 
-    // Stores nothing if `data_dir` is empty.
-    HoldFile(Clock& clock, const std::string& data_dir, const Root& genesis_validators_root);
+    // Stores nothing without a `data_dir`.
+    HoldFile(const StateDirectory& data_dir, const Root& genesis_validators_root);
 
     // A file that cannot be read counts as a hold since `now`, without a common slot.
     Task<void> load(Slot now);
     void save(const HoldState& state, const SplitSide& other);
     // As last loaded or saved.
     [[nodiscard]] const StoredHold& content() const { return content_; }
-    // Writes what was saved, and repeats a failed write. Ends by cancellation.
-    Task<void> run();
     // Waits for the write. Returns why the content is not on disk; empty if it is.
     Task<std::string> flush(SteadyTime deadline);
 
 private:
-    Clock& clock_;
-    std::string path_;
+    StateFile file_;
     StoredHold content_;
-    std::uint64_t saved_{0};    // calls of save()
-    std::uint64_t handled_{0};  // of these, written or failed
-    std::string problem_;
-    Notifier changed_;
-    WorkerPool disk_;
 };
 
 }  // namespace holdfast::validator

@@ -28,13 +28,13 @@ bool concerns_operator(const std::optional<Hold>& hold, const std::optional<prot
 }  // namespace
 
 SplitWatch::SplitWatch(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots,
-                       protection::QuorumClient& quorum, SplitOptions options, const std::string& data_dir)
+                       protection::QuorumClient& quorum, SplitOptions options, const StateDirectory& data_dir)
     : clock_{clock},
       nodes_{nodes},
       slots_{slots},
       quorum_{quorum},
       options_{std::move(options)},
-      file_{clock, options_.may_hold ? data_dir : "", nodes.genesis().validators_root} {}
+      file_{options_.may_hold ? data_dir : StateDirectory{}, nodes.genesis().validators_root} {}
 
 Task<void> SplitWatch::load() {
     co_await file_.load(now());
@@ -47,7 +47,6 @@ void SplitWatch::follow(TaskGroup& background) {
     const Duration period = std::max<Duration>(nodes_.spec().slot_duration() / 8, std::chrono::milliseconds{250});
     background.spawn("verified head", head_.run(period));
     background.spawn("chain split watch", watch(period));
-    background.spawn("chain split file", file_.run());
     if (options_.may_hold) background.spawn("chain split test", run_tests());
 }
 

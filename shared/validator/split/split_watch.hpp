@@ -20,7 +20,7 @@ class SplitWatch final : public duties::SourceGuard {
 public:
     // The references must outlive the object, and the nodes must be connected.
     SplitWatch(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, protection::QuorumClient& quorum,
-               SplitOptions options, const std::string& data_dir);
+               SplitOptions options, const StateDirectory& data_dir);
 
     // Before anything else.
     Task<void> load();

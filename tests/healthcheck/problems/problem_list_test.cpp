@@ -209,9 +209,55 @@ TEST(Problems, AFullDiskExplainsItsProtectorAndNode) {
     InstalledPair pair;
     stop_node(pair.secondary);
     pair.primary.protectors[1].reachable = pair.secondary.protectors[1].reachable = false;
-    pair.secondary.facts.disk_error = "no space left on device";
+    pair.secondary.facts.disk = {DiskFault::kFull, "no space left on device"};
+    pair.secondary.facts.log_error = "the last write failed";
     EXPECT_EQ(title_of(pair.cause()), "On the secondary's machine, the disk is full, or cannot be written");
     EXPECT_EQ(pair.cause().effect, Effect::kNoSpare);
+}
+
+TEST(Problems, AHungDiskExplainsItsProtector_WhoeverNoticesIt) {
+    InstalledPair pair;
+    for (StatusDocument* status : {&pair.primary, &pair.secondary}) {
+        status->protectors[0].state = "stalled";
+        status->protectors[0].disk = DiskFault::kSlow;
+    }
+    EXPECT_EQ(title_of(pair.cause()), "On the primary's machine, the disk is too slow, or hangs");
+    pair.primary.facts.disk = {DiskFault::kSlow, "a file access has been pending for 6 s"};
+    EXPECT_EQ(title_of(pair.cause()), "On the primary's machine, the disk is too slow, or hangs");
+    EXPECT_EQ(pair.cause().effect, Effect::kNoSpare);
+}
+
+TEST(Problems, AWitnessWhoseDiskHangs_IsNotCalledUnreachable) {
+    InstalledPair pair;
+    pair.primary.protectors[2].disk = pair.secondary.protectors[2].disk = DiskFault::kSlow;
+    pair.primary.protectors[2].reachable = false;  // its last request for approval timed out
+    EXPECT_EQ(title_of(pair.cause()), "On the witness, the disk is too slow, or hangs");
+    EXPECT_EQ(std::ranges::count(find_problems(pair.primary), ProblemCode::kProtectorDown, &Problem::code), 0);
+}
+
+TEST(Problems, AWitnessWithAFullDisk_IsReportedWhileItStillApproves) {
+    InstalledPair pair;
+    pair.primary.protectors[2].disk = pair.secondary.protectors[2].disk = DiskFault::kFull;
+    EXPECT_EQ(title_of(pair.cause()), "On the witness, the disk is full, or cannot be written");
+    EXPECT_EQ(pair.cause().effect, Effect::kNone);
+}
+
+TEST(Problems, ASoleProtectorThatApprovesTooLate_StopsTheDuties) {
+    StatusDocument status = InstalledPair{}.primary;
+    status.machines = {};
+    status.protectors.resize(1);
+    status.quorum = 1;
+    status.protectors[0].unresponsive = true;
+    const Problem cause = find_problems(status).front();
+    EXPECT_EQ(cause.code, ProblemCode::kDiskSlow);
+    EXPECT_EQ(cause.effect, Effect::kStopped);
+}
+
+TEST(Problems, ABlockedLog_CostsNoDuty) {
+    InstalledPair pair;
+    pair.primary.facts.log_error = "a write has been blocked for 11 s";
+    EXPECT_EQ(pair.cause().code, ProblemCode::kLogBlocked);
+    EXPECT_EQ(pair.cause().effect, Effect::kNone);
 }
 
 TEST(Problems, AStandbysSpareNodeShowsAtBoth_WithoutSecrets) {

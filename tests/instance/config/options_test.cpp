@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "instance/config/engine_options.hpp"
+#include "shared/base/event_loop.hpp"
 
 namespace holdfast::instance {
 namespace {
@@ -417,7 +418,9 @@ TEST_F(OptionsTest, ProposerSettingsMayBeAnotherClientsProposerConfig) {
 TEST_F(OptionsTest, APrimarySendsFeeRecipientsOnlyOnDuty) {
     WorkerPool workers{0};
     const auto plain = settings(good_with({}));
-    EXPECT_TRUE(engine_options(plain, plain.initial_registry, workers).proposers.prepare_on_duty_only);
+    EventLoop loop;
+    StateFiles files{loop.executor(), loop.clock()};
+    EXPECT_TRUE(engine_options(plain, plain.initial_registry, workers, files).proposers.prepare_on_duty_only);
 }
 
 TEST_F(OptionsTest, ASignerOverPlainHttpIsARisk) {

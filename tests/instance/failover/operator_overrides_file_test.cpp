@@ -4,11 +4,9 @@
 #include <gtest/gtest.h>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/post.hpp>
 
 #include "shared/base/file.hpp"
 #include "shared/base/real_clock.hpp"
-#include "shared/base/task_group.hpp"
 #include "tests/protector/temporary_directory.hpp"
 
 namespace holdfast::instance {
@@ -22,34 +20,22 @@ protected:
         settings.instance = "primary";
         settings.data_dir = directory / ".";
     }
-    Task<void> write(OperatorOverridesFile& file, OperatorOverrides orders) {
-        file.save(orders);
-        co_await file.wait_until_saved();
-        boost::asio::post(io, [this] { tasks.cancel(); });
-    }
-    void keep(const OperatorOverrides& orders) {
-        OperatorOverridesFile file{settings, workers};
-        tasks.spawn("writes", file.run(clock));
-        tasks.spawn("test", write(file, orders));
-        io.restart();
-        io.run();
-    }
+    void keep(const OperatorOverrides& orders) { OperatorOverridesFile{settings, files}.save(orders); }
 
     boost::asio::io_context io;
     RealClock clock{io.get_executor()};
-    TaskGroup tasks{io.get_executor()};
-    WorkerPool workers{0};
+    StateFiles files{io.get_executor(), clock, 0};
     protector::TemporaryDirectory directory;
     Settings settings{Part::kPrimary};
 };
 
 TEST_F(OperatorOverridesFileTest, SavedOverridesAreLoaded) {
-    EXPECT_FALSE((OperatorOverridesFile{settings, workers}.load())) << "nothing was saved yet";
+    EXPECT_FALSE((OperatorOverridesFile{settings, files}.load())) << "nothing was saved yet";
     const OperatorOverrides paused{WallTime{std::chrono::seconds{1'800'000'000}}, true};
     keep(paused);
-    EXPECT_EQ((OperatorOverridesFile{settings, workers}.load()), paused);
+    EXPECT_EQ((OperatorOverridesFile{settings, files}.load()), paused);
     keep({});
-    EXPECT_EQ((OperatorOverridesFile{settings, workers}.load()), OperatorOverrides{});
+    EXPECT_EQ((OperatorOverridesFile{settings, files}.load()), OperatorOverrides{});
 }
 
 TEST_F(OperatorOverridesFileTest, WithoutADataDirectory_UsesTheControlSocketDirectory) {
@@ -58,12 +44,12 @@ TEST_F(OperatorOverridesFileTest, WithoutADataDirectory_UsesTheControlSocketDire
     keep({std::nullopt, true});
     EXPECT_TRUE(read_file(directory / "primary.orders.json", 1000));
     settings.control_socket = "none";
-    EXPECT_FALSE((OperatorOverridesFile{settings, workers}.load()));
+    EXPECT_FALSE((OperatorOverridesFile{settings, files}.load()));
 }
 
 TEST_F(OperatorOverridesFileTest, AMalformedFileIsIgnored) {
     ASSERT_TRUE(write_private_file(directory / "primary.orders.json", "{"));
-    EXPECT_FALSE((OperatorOverridesFile{settings, workers}.load()));
+    EXPECT_FALSE((OperatorOverridesFile{settings, files}.load()));
 }
 
 }  // namespace

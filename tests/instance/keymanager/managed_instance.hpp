@@ -141,6 +141,7 @@ public:
     std::set<std::string> retired;  // from the next restart on
     std::set<PublicKey> disabled;   // by a settings file
     std::function<void(const PublicKey&)> on_added;
+    std::unique_ptr<StateFiles> disk;
     std::unique_ptr<Manager> manager;
 
     void restart() {
@@ -158,7 +159,9 @@ public:
             for (const PublicKey& key : keys) local_keys_.erase(key);
         };
         hooks.use_remote = [this](const std::map<PublicKey, std::string>& keys) { remote = keys; };
-        ManagerDependencies deps{env_.clock, workers_, env_.protectors, test_chain(), name_, name_ + std::to_string(++runs_)};
+        disk = std::make_unique<StateFiles>(env_.io.get_executor(), env_.clock, 0);
+        ManagerDependencies deps{
+            env_.clock, workers_, *disk, env_.protectors, test_chain(), name_, name_ + std::to_string(++runs_)};
         deps.retired = retired;
         manager = std::make_unique<Manager>(std::move(deps), KeyFiles{folder_}, std::move(hooks));
         const signing::LoadedKeys loaded = manager->begin(false).value();

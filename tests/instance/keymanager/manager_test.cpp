@@ -8,6 +8,8 @@
 #include "shared/base/file.hpp"
 #include "tests/instance/keymanager/managed_instance.hpp"
 
+#include <filesystem>
+
 namespace holdfast::keymanager {
 namespace {
 
@@ -45,6 +47,23 @@ TEST_F(ManagerTest, Import_SignsOnlyAfterEnrolment_AndAfterARestart) {
     primary.restart();
     EXPECT_TRUE(primary.signs(key_of(0)));
     EXPECT_TRUE(primary.signs(key_of(1)));
+}
+
+TEST_F(ManagerTest, RefusedImport_DoesNotSign_WhenTheWriteIsRepeated) {
+    ASSERT_THAT(primary.import({sealed(0)}), ElementsAre("imported"));
+    const std::string registry = directory / "primary/book.json";
+    std::filesystem::remove(registry);
+    std::filesystem::create_directory(registry);
+    EXPECT_THAT(primary.import({sealed(1)}), ElementsAre("error"));
+    std::filesystem::remove(registry);
+    env.tasks.spawn("repetition", primary.disk->watch("", {}));
+    env.time.advance({});
+    env.tasks.cancel();
+    env.time.advance({});
+    EXPECT_TRUE(std::filesystem::is_regular_file(registry));
+    primary.restart();
+    EXPECT_TRUE(primary.signs(key_of(0)));
+    EXPECT_FALSE(primary.signs(key_of(1)));
 }
 
 TEST_F(ManagerTest, Import_EachKeyHasItsOwnStatus) {

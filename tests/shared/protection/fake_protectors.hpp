@@ -34,6 +34,7 @@ struct FakeProtector {
     std::string twin;  // the same
     Position position{1, 1};
     std::string version{"v1"};
+    net::Headers headers;  // added to each response
     std::map<PublicKey, ValidatorRecord> records;
     std::set<PublicKey> halted;
     Heartbeats heartbeats;
@@ -195,7 +196,9 @@ public:
         if (clock_.steady() >= deadline) co_return failure(ErrorCode::kTimeout, "no answer in time");
         if (protector.fault == Fault::kBroken) co_return net::make_error(503, "busy");
         if (protector.fault == Fault::kGarbage) co_return net::HttpResponse{200, {}, "<html>"};
-        co_return protector.answer(request, request.url.substr(path), clock_.steady());
+        net::HttpResponse response = protector.answer(request, request.url.substr(path), clock_.steady());
+        response.headers.insert(response.headers.end(), protector.headers.begin(), protector.headers.end());
+        co_return response;
     }
 
     Task<Result<void>> stream(net::HttpRequest /*request*/, Duration /*silence_max*/,

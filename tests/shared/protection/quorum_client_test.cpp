@@ -210,6 +210,19 @@ TEST_F(QuorumClientTest, StalledProtector_IsReachableAndUnavailable) {
     EXPECT_FALSE(client->members()[0].votes());
 }
 
+TEST_F(QuorumClientTest, AReportedDiskFault_OutlastsATimeout_ButNotTheProtector) {
+    protector(1).headers = {{"holdfast-disk", "slow"}};
+    protector(2).fault = Fault::kDown;  // so that each round waits for the first
+    decide(attestation_data(1, 2, 3), keys(1));
+    EXPECT_EQ(client->members()[0].disk, DiskFault::kSlow);
+    protector(1).fault = Fault::kHangs;
+    decide(attestation_data(2, 3, 4), keys(1));
+    EXPECT_EQ(client->members()[0].disk, DiskFault::kSlow);
+    protector(1).fault = Fault::kDown;
+    decide(attestation_data(3, 4, 5), keys(1));
+    EXPECT_EQ(client->members()[0].disk, DiskFault::kNone);
+}
+
 TEST_F(QuorumClientTest, NotVoting_IsNoRefusal) {
     protector(1).state = "stale";
     protector(2).state = "starting";

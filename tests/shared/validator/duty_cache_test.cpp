@@ -19,13 +19,14 @@ namespace fs = std::filesystem;
 class DutyCacheTest : public EngineFixture {
 protected:
     WithoutThreads environment;
+    StateFiles files{io.get_executor(), clock};
     fs::path folder;
 
     void SetUp() override {
         std::string pattern = ::testing::TempDir() + "holdfast-duties-XXXXXX";
         ASSERT_NE(::mkdtemp(pattern.data()), nullptr);
         folder = pattern;
-        options.data_dir = folder.string();
+        options.data_dir = {&files, folder.string()};
     }
     void TearDown() override {
         EngineFixture::TearDown();

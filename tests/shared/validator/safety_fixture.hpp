@@ -48,6 +48,7 @@ protected:
     std::unordered_map<PublicKey, ValidatorIndex> active;
     std::unique_ptr<beacon::BeaconNodes> nodes;
     std::vector<PublicKey> loaded{keys()};
+    StateFiles files{io.get_executor(), clock};
     std::string data_dir;  // empty: none
     std::function<void(const HaltWatch::Change&)> on_halts{[](const HaltWatch::Change&) {}};
     std::unique_ptr<HaltWatch> halts;
@@ -89,17 +90,15 @@ protected:
     void make_halts() {
         halts = std::make_unique<HaltWatch>(
             clock, quorum, chain.spec, slots, [this]() -> const std::vector<PublicKey>& { return loaded; },
-            [this](const HaltWatch::Change& change) { on_halts(change); }, HaltOptions{data_dir});
-        evidence = std::make_unique<EvidenceWatch>(clock, *nodes, EvidenceOptions{data_dir});
+            [this](const HaltWatch::Change& change) { on_halts(change); }, HaltOptions{{&files, data_dir}});
+        evidence = std::make_unique<EvidenceWatch>(clock, *nodes, EvidenceOptions{{&files, data_dir}});
     }
     void start_halts() {
         group.spawn("read halts", halts->begin(clock.steady() + 1s));
         time.advance(1ms);
         group.spawn("halts", halts->run());
-        group.spawn("halts file", halts->keep_file());
         evidence->settle();
         group.spawn("evidence", evidence->run(group));
-        group.spawn("evidence file", evidence->keep_file());
     }
     // Ends all tasks, as the end of the process does.
     void stop_tasks() {
