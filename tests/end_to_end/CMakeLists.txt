@@ -18,6 +18,7 @@ holdfast_python_test(end_to_end_rejecting_node MODULE rejecting_node_test LABELS
 holdfast_python_test(end_to_end_lodestar_faults MODULE lodestar_faults_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_publication_probe MODULE publication_probe_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_failing_node MODULE failing_node_test LABELS process end_to_end)
+holdfast_python_test(end_to_end_hung_disk MODULE hung_disk_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_hold MODULE hold_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_hold_reports MODULE hold_reports_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_few_validators MODULE few_validators_test LABELS process end_to_end)

@@ -279,6 +279,8 @@ PROOFS = [
     Proof("models", sentence("{wrong} of {cases} searches had an unexpected result."), "--short", own_build="Spin's verifiers"),
     Proof("specification", specification, title="The executable specification"),
     Proof("durability", sentence("{kills:,} kills and {approved:,} approvals; {losses} lost."), "--kills 200"),
+    Proof("disk-faults", sentence("{faults} faults of a disk or log were applied. A pair lost attestations in at most {lost_slots_max} slots."),
+          title="Disk faults"),
     Proof("key-changes", sentence("{kills} kills interrupted {interrupted[import]} imports and {interrupted[delete]} deletions; {votes} "
                                   "attestations were checked."), "--kills 60"),
     Proof("fuzz", fuzz, "--minutes 0.5", own_build="a sanitizer build"),
