@@ -24,6 +24,8 @@ std::vector<ChainResult> results_in(const Recording::SlotDuties& duties, const F
         }
     } else if (duties.proposer && figure.duty == Counted::kBlocks) {
         add(*duties.proposer, slot, duties.has_block ? kDone : kMissed);
+    } else if (duties.proposer && figure.duty == Counted::kProposals) {
+        add(*duties.proposer, slot, duties.has_block && !duties.lacks_payload ? kDone : kMissed);
     } else if (duties.proposer && duties.has_block) {
         add(*duties.proposer, slot, duties.lacks_payload ? kMissed : kDone);
     }

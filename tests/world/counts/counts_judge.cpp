@@ -163,7 +163,7 @@ private:
                 const std::pair id{reading.instance, counter.name};
                 std::uint64_t& before = previous.try_emplace(id, counter.value).first->second;
                 DutyCounter& sum =
-                    increases.try_emplace(id, DutyCounter{counter.name, counter.duty, counter.counts_misses}).first->second;
+                    increases.try_emplace(id, DutyCounter{counter.name, counter.duty, counter.kind}).first->second;
                 sum.value += counter.value - (counter.value >= before ? before : 0);
                 before = counter.value;
             }
@@ -171,28 +171,55 @@ private:
         return increases;
     }
 
-    // No counter exceeds the chain's number, and all instances together count every miss.
+    // No fault touches it, its beacon nodes or the chain.
+    [[nodiscard]] bool is_undisturbed(std::size_t instance) const {
+        return std::ranges::none_of(scenario_.faults, [&](const Fault& fault) {
+            if (fault.kind < FaultKind::kNodeDown) return fault.hits(instance);
+            const auto is_hit = [&fault](std::size_t node) { return fault.hits(node); };
+            return fault.splits_chain() ||
+                   (fault.kind < FaultKind::kSplit && std::ranges::any_of(scenario_.nodes_of(instance), is_hit));
+        });
+    }
+
+    // A counter cannot fall, so it may wait until no block can include an attestation any more.
+    [[nodiscard]] std::uint64_t count_final_misses(Counted duty) const {
+        std::uint64_t misses = 0;
+        const std::uint64_t end =
+            (scenario_.epoch_of(first_undecided_slot(recording_, last_slot_)) - 1) * scenario_.epoch_slots();
+        for (std::uint64_t slot = scenario_.first_slot(); slot < end; ++slot)
+            misses += is_witnessed(slot) ? final_counts(duty, slot, slot).missed.least : 0;
+        return misses;
+    }
+
+    // No counter exceeds the chain's number. An undisturbed instance counts every miss, and so do all instances together.
     void judge_counters() {
-        std::map<Counted, std::uint64_t> misses;
+        using enum DutyCounter::Kind;
         const bool has_split = scenario_.find_split(Time{}, Time::max()) != nullptr;
+        const auto require = [this](const std::string& who, Counted duty, std::uint64_t counted) {
+            const std::uint64_t lost = count_final_misses(duty);
+            if (counted >= lost) return;
+            fail("metrics count too few missed " + counted_name(duty),
+                 "they rose by " + std::to_string(counted) + " at " + who + ", and the chain lost " + std::to_string(lost));
+        };
+        std::map<Counted, std::uint64_t> misses;
         for (const auto& [id, counter] : counter_increases()) {
-            const ChainCounts chain = final_counts(counter.duty, 2 * scenario_.epoch_slots(), last_slot_);
+            const ChainCounts chain =
+                final_counts(counter.duty, scenario_.first_slot() - 2 * scenario_.epoch_slots(), last_slot_);
             // A counter cannot take back what it counted on another branch.
-            const std::uint64_t most = has_split ? chain.due.most : (counter.counts_misses ? chain.missed : chain.done).most;
-            if (counter.counts_misses) misses[counter.duty] += counter.value;
-            if (counter.value <= most) continue;
-            fail("metrics count too many " + counted_name(counter.duty),
-                 counter.name + " of " + scenario_.name(id.first) + " rose by " + std::to_string(counter.value) +
-                     ", and the chain has at most " + std::to_string(most));
+            const std::uint64_t most =
+                has_split ? chain.due.most : (counter.kind == kSomeDone ? chain.done : chain.missed).most;
+            if (counter.value > most) {
+                fail("metrics count too many " + counted_name(counter.duty),
+                     counter.name + " of " + scenario_.name(id.first) + " rose by " + std::to_string(counter.value) +
+                         ", and the chain has at most " + std::to_string(most));
+            }
+            if (counter.kind != kAllMissed) continue;
+            misses[counter.duty] += counter.value;
+            if (is_undisturbed(id.first)) require(scenario_.name(id.first), counter.duty, counter.value);
         }
         for (const Counted duty : {Counted::kAttestations, Counted::kBlocks, Counted::kPayloads}) {
-            std::uint64_t least = 0;
-            for (std::uint64_t slot = scenario_.first_slot(); slot < last_slot_; ++slot)
-                least += is_witnessed(slot) ? final_counts(duty, slot, slot).missed.least : 0;
-            judgement_.counts["lost " + counted_name(duty)] += least;
-            if (misses[duty] >= least) continue;
-            fail("metrics count too few missed " + counted_name(duty),
-                 "they rose by " + std::to_string(misses[duty]) + " in all, and the chain lost " + std::to_string(least));
+            judgement_.counts["lost " + counted_name(duty)] += count_final_misses(duty);
+            require("all instances together", duty, misses[duty]);
         }
     }
 

@@ -32,8 +32,8 @@ struct CountsJudgeTest : testing::Test {
     // The counter rises by `value` in the last slot.
     void count_misses(Counted duty, std::uint64_t value) {
         const std::string name{kCountedNames.at(static_cast<std::size_t>(duty))};
-        reading(kFirstSlot).counters.push_back({name, duty, true, 5});
-        reading(kLastSlot).counters.push_back({name, duty, true, 5 + value});
+        reading(kFirstSlot).counters.push_back({name, duty, DutyCounter::Kind::kAllMissed, 5});
+        reading(kLastSlot).counters.push_back({name, duty, DutyCounter::Kind::kAllMissed, 5 + value});
     }
     void lose_attestations(std::uint64_t first, std::uint64_t last) {
         for (std::uint64_t slot = first; slot <= last; ++slot) {
@@ -123,6 +123,14 @@ TEST_F(CountsJudgeTest, CountersHaveEveryMiss_AndNoOther) {
     EXPECT_EQ(verdict(), "metrics count too many blocks");
 }
 
+TEST_F(CountsJudgeTest, UndisturbedInstanceCountsEveryMissItself) {
+    lose_attestations(36, 37);
+    for (const std::uint64_t slot : {kFirstSlot, kLastSlot}) readings.push_back({slot, 1, {}, reading(kFirstSlot).counters});
+    EXPECT_EQ(verdict(), "metrics count too few missed attestations");
+    scenario += " node-down:2@34+6";
+    EXPECT_EQ(verdict(), "");
+}
+
 TEST_F(CountsJudgeTest, SummariesAgreeWithTheChain) {
     for (const std::uint64_t slot : {44U, 45U})
         reading(slot).summaries.push_back({Surface::kHeadline, "The validators are missing duties"});
@@ -147,6 +155,16 @@ TEST_F(CountsJudgeTest, LostPayloadIsNotifiedOnce) {
     EXPECT_EQ(verdict(), "second notification");
     scenario = "peers=4";
     EXPECT_EQ(verdict(), "");
+}
+
+TEST_F(CountsJudgeTest, ProposalIsDoneOnlyWithItsPayload) {
+    recording.slots[40].lacks_payload = true;
+    count_misses(Counted::kPayloads, 1);
+    notify("The block of slot 40 lacks its payload.");
+    Figure& proposed = show(48, {Surface::kEarnings, Counted::kBlocks, 40, 47, 1, 1});
+    EXPECT_EQ(verdict(), "");
+    proposed.duty = Counted::kProposals;
+    EXPECT_EQ(verdict(), "earnings has too many proposals done");
 }
 
 TEST_F(CountsJudgeTest, OnlyLostProposalsAreNotified) {

@@ -8,6 +8,13 @@
 
 namespace holdfast::world {
 
+// By the name that JSON and the metrics have for a duty; empty for those that are not judged.
+[[nodiscard]] inline std::optional<Counted> counted_by_code(std::string_view duty) {
+    if (duty == "attestation") return Counted::kAttestations;
+    if (duty == "block-proposal") return Counted::kBlocks;
+    return duty == "execution-payload-envelope" ? std::optional{Counted::kPayloads} : std::nullopt;
+}
+
 // GET /status
 void read_status_json(std::string_view body, std::uint64_t epoch_slots, Reading& reading);
 // `holdfast status`
@@ -18,12 +25,14 @@ void read_outcome_sentence(std::string_view text, Surface surface, Reading& read
 void read_metrics(std::string_view body, Reading& reading);
 
 // GET /
-void read_status_page(std::string_view html, Reading& reading);
+void read_status_page(std::string_view html, std::uint64_t epoch_slots, Reading& reading);
 
 // GET /validators/KEY, in its two forms
 void read_validator_page(std::string_view html, std::uint64_t key, std::uint64_t epoch_slots, Reading& reading);
 void read_validator_json(std::string_view body, std::uint64_t key, std::uint64_t epoch_slots, Reading& reading);
 // GET /earnings?form=csv, by epoch or by validator
-void read_earnings(std::string_view csv, std::uint64_t epoch_slots, Reading& reading);
+void read_earnings_csv(std::string_view csv, std::uint64_t epoch_slots, Reading& reading);
+// GET /earnings?form=json
+void read_earnings_json(std::string_view body, std::uint64_t epoch_slots, Reading& reading);
 
 }  // namespace holdfast::world

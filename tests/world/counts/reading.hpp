@@ -25,9 +25,9 @@ enum class Surface : std::uint8_t {
 inline constexpr std::array<std::string_view, 9> kSurfaceNames{
     "status JSON", "status text", "headline", "grid", "table", "metrics", "validator page", "validator JSON", "earnings"};
 
-// A payload is due only if its block is on the chain.
-enum class Counted : std::uint8_t { kAttestations, kBlocks, kPayloads };
-inline constexpr std::array<std::string_view, 3> kCountedNames{"attestations", "blocks", "payloads"};
+// A payload is due only if its block is on the chain. A proposal is done only if both are.
+enum class Counted : std::uint8_t { kAttestations, kBlocks, kPayloads, kProposals };
+inline constexpr std::array<std::string_view, 4> kCountedNames{"attestations", "blocks", "payloads", "proposals"};
 
 // Numbers about the duties of one kind in an inclusive range of slots. "Unknown" is no figure.
 struct Figure {
@@ -46,9 +46,12 @@ struct Figure {
 
 // A counter of /metrics, summed over its other labels.
 struct DutyCounter {
+    // Some cover only what this instance has published.
+    enum class Kind : std::uint8_t { kAllMissed, kSomeMissed, kSomeDone };
+
     std::string name;
     Counted duty{};
-    bool counts_misses{false};  // otherwise duties that are on the chain
+    Kind kind{};
     std::uint64_t value{0};
 };
 

@@ -8,11 +8,9 @@ namespace holdfast::world {
 
 namespace {
 
-using MissCounts = std::array<std::uint64_t, kCountedNames.size()>;  // by Counted
-
-// The page's words, by Counted.
-constexpr std::array<std::string_view, kCountedNames.size()> kDutyWords{"attestation", "block proposal",
-                                                                        "execution payload envelope"};
+// The page's words for the first three values of Counted.
+constexpr std::array<std::string_view, 3> kDutyWords{"attestation", "block proposal", "execution payload envelope"};
+using MissCounts = std::array<std::uint64_t, kDutyWords.size()>;
 
 // Adds a phrase such as "2 attestations". Other duties are ignored.
 void add_misses(std::string_view phrase, MissCounts& counts) {
@@ -22,38 +20,55 @@ void add_misses(std::string_view phrase, MissCounts& counts) {
     }
 }
 
-// Returns whether the cell states a result.
+// Returns whether the cell has the result of every duty.
 bool read_cell(const Element& cell, std::uint64_t slot, Reading& reading) {
     const std::string_view style = pieces_of(cell.attribute("class"), ' ').front();
-    if (style == "off" || style == "gone" || style == "waiting" || style == "ahead") return false;
+    if (style == "gone" || style == "waiting" || style == "ahead") return false;
     const std::string_view title = cell.attribute("title");
     MissCounts missed{};
-    for (const std::string_view clause : pieces_of(title, ';')) {
+    bool is_open = false;
+    for (std::string_view clause : pieces_of(title.substr(title.find(':') + 1), ';')) {
         constexpr std::string_view kMissed = " missed ";
-        if (clause.starts_with(kMissed)) add_misses(clause.substr(0, clause.find(':')).substr(kMissed.size()), missed);
+        clause = clause.substr(0, clause.find(':'));
+        if (clause.starts_with(kMissed)) add_misses(clause.substr(kMissed.size()), missed);
+        is_open = is_open || mentions(clause, " not yet ") || mentions(clause, " unknown");
     }
-    const auto add = [&](Counted duty) -> Figure& {
-        return reading.figures.emplace_back(Figure{.surface = Surface::kGrid,
-                                                   .duty = duty,
-                                                   .first_slot = slot,
-                                                   .last_slot = slot,
-                                                   .missed = missed.at(static_cast<std::size_t>(duty)),
-                                                   .text = std::string{title}});
+    const auto add = [&](Counted duty, std::optional<std::uint64_t> due, std::optional<std::uint64_t> done) {
+        reading.figures.push_back({.surface = Surface::kGrid,
+                                   .duty = duty,
+                                   .first_slot = slot,
+                                   .last_slot = slot,
+                                   .due = due,
+                                   .done = is_open ? std::nullopt : done,
+                                   .missed = missed.at(static_cast<std::size_t>(duty)),
+                                   .is_part = is_open,
+                                   .text = std::string{title}});
     };
-    const std::vector<std::uint64_t> attested = numbers_in(title, "# of # attested");
-    Figure& attestations = add(Counted::kAttestations);
-    attestations.due = attested.empty() ? 0 : attested[1];
-    attestations.done = attested.empty() ? 0 : attested[0];
-    add(Counted::kBlocks).done = mentions(title, "block proposed") ? 1 : 0;
-    add(Counted::kPayloads);
-    return true;
+    std::vector<std::uint64_t> attested = numbers_in(title, "# of # attested");
+    attested.resize(2);
+    add(Counted::kAttestations, attested[1], attested[0]);
+    add(Counted::kBlocks, std::nullopt, mentions(title, "block proposed") ? 1U : 0U);
+    add(Counted::kPayloads, std::nullopt, std::nullopt);
+    return !is_open;
+}
+
+void read_epoch_tile(const std::string& text, std::uint64_t epoch_slots, Reading& reading) {
+    const std::vector<std::uint64_t> numbers = numbers_in(text, "Last epoch # of # attestations of epoch #");
+    if (numbers.empty()) return;
+    reading.figures.push_back({.surface = Surface::kHeadline,
+                               .duty = Counted::kAttestations,
+                               .first_slot = numbers[2] * epoch_slots,
+                               .last_slot = (numbers[2] + 1) * epoch_slots - 1,
+                               .due = numbers[1],
+                               .done = mentions(text, "pending") ? std::nullopt : std::optional{numbers[0]},
+                               .text = text});
 }
 
 // `total` has the grid's range, and its slots without a result.
 void read_missed_table(std::string_view section, Figure total, Reading& reading) {
     MissCounts sums{};
-    const std::vector<Element> rows =
-        elements_in(content_of(content_of(section, "table", "class", "rows"), "tbody", "", ""), "tr");
+    const std::vector<Element> bodies = elements_in(section, "tbody");
+    const std::vector<Element> rows = elements_in(bodies.empty() ? "" : bodies.front().content, "tr");
     for (const Element& row : rows) {
         const std::string slots = elements_in(row.content, "th").at(0).text();
         std::vector<std::uint64_t> range = numbers_in(slots, "# to #");
@@ -72,10 +87,13 @@ void read_missed_table(std::string_view section, Figure total, Reading& reading)
                                        .text = row.text()});
         }
     }
-    if (rows.empty()) {
-        total.text = "Nothing was missed in these slots";
-        if (!mentions(section, total.text)) return;
-        total.unknown_slots.clear();
+    if (const std::vector<std::uint64_t> since = numbers_in(section, "Nothing was missed since slot #"); !since.empty()) {
+        total = {.surface = Surface::kMissedTable,
+                 .first_slot = since.front(),
+                 .last_slot = total.last_slot,
+                 .text = "Nothing was missed"};
+    } else if (rows.empty() && !mentions(section, " are unknown.")) {
+        return;
     }
     for (std::size_t duty = 0; duty < sums.size(); ++duty) {
         total.duty = static_cast<Counted>(duty);
@@ -86,11 +104,12 @@ void read_missed_table(std::string_view section, Figure total, Reading& reading)
 
 }  // namespace
 
-void read_status_page(std::string_view html, Reading& reading) {
+void read_status_page(std::string_view html, std::uint64_t epoch_slots, Reading& reading) {
     const std::string_view headline = content_of(html, "section", "class", "headline");
     for (const Element& heading : elements_in(headline, "h1"))
         reading.summaries.push_back({Surface::kHeadline, heading.text()});
     for (const Element& line : elements_in(headline, "dd")) read_outcome_sentence(line.text(), Surface::kHeadline, reading);
+    for (const Element& tile : elements_in(html, "li")) read_epoch_tile(tile.text(), epoch_slots, reading);
 
     const std::string_view section = content_of(html, "section", "aria-labelledby", "slots");
     const std::vector<Element> cells = elements_in(content_of(section, "table", "role", "grid"), "td");

@@ -9,30 +9,31 @@ namespace holdfast::world {
 
 namespace {
 
-std::uint64_t count_missed_in(const Json::Value& slot, std::string_view duty) {
+std::uint64_t count_missed_in(const Json::Value& slot, Counted duty) {
     std::uint64_t count = 0;
     for (const Json::Value& missed : items(part(slot, "missed"))) {
-        if (text_in(missed, "duty") == duty) count += number_in(missed, "count");
+        if (counted_by_code(text_in(missed, "duty")) == duty) count += number_in(missed, "count");
     }
     return count;
 }
 
 void read_slot_object(const Json::Value& json, Reading& reading) {
-    if (!bool_in(json, "performed") || number_in(json, "waiting") > 0) return;
     const std::uint64_t slot = number_in(json, "slot");
-    const auto add = [&](Counted duty, std::string_view name) -> Figure& {
+    const bool is_open = number_in(json, "pending") + number_in(json, "unknown") > 0 || !bool_in(json, "duties_known");
+    const auto add = [&](Counted duty) -> Figure& {
         return reading.figures.emplace_back(Figure{.surface = Surface::kStatusJson,
                                                    .duty = duty,
                                                    .first_slot = slot,
                                                    .last_slot = slot,
-                                                   .missed = count_missed_in(json, name),
+                                                   .missed = count_missed_in(json, duty),
+                                                   .is_part = is_open,
                                                    .text = "slots"});
     };
-    Figure& attestations = add(Counted::kAttestations, "attestation");
+    Figure& attestations = add(Counted::kAttestations);
     attestations.due = number_in(json, "due");
-    attestations.done = number_in(json, "attested");
-    add(Counted::kBlocks, "block-proposal").due = bool_in(json, "block_due") ? 1 : 0;
-    add(Counted::kPayloads, "execution-payload-envelope");
+    attestations.done = number_in(json, "included");
+    add(Counted::kBlocks).due = bool_in(json, "block_due") ? 1 : 0;
+    add(Counted::kPayloads);
 }
 
 // Of the series with this name and label. The values are whole numbers.
@@ -56,6 +57,7 @@ void read_outcome_sentence(std::string_view text, Surface surface, Reading& read
                                .last_slot = numbers[3],
                                .due = numbers[1],
                                .done = numbers[0],
+                               .is_part = mentions(text, "; unknown for "),
                                .text = std::string{text}});
 }
 
@@ -73,6 +75,7 @@ void read_status_json(std::string_view body, std::uint64_t epoch_slots, Reading&
                                    .due = number_in(outcome, "due"),
                                    .done = number_in(outcome, "included"),
                                    .missed = missed,
+                                   .is_part = number_in(outcome, "unknown_slots") > 0,
                                    .text = "outcome"});
     }
     if (const Json::Value& epoch = part(status, "last_epoch"); epoch.isObject()) {
@@ -106,18 +109,20 @@ void read_metrics(std::string_view body, Reading& reading) {
                                    .last_slot = outcome->last_slot,
                                    .due = due,
                                    .done = sum_of_series(lines, "holdfast_outcome_included", "\"own\""),
+                                   .is_part = outcome->is_part,
                                    .text = "holdfast_outcome_due and holdfast_outcome_included"});
     }
-    const auto add = [&](const std::string& name, const std::string& label, Counted duty, bool misses) {
-        reading.counters.push_back({name + "{" + label + "}", duty, misses, sum_of_series(lines, name, label)});
+    using enum DutyCounter::Kind;
+    const auto add = [&](const std::string& name, const std::string& label, Counted duty, DutyCounter::Kind kind) {
+        reading.counters.push_back({name + "{" + label + "}", duty, kind, sum_of_series(lines, name, label)});
     };
-    add("duty_missed_total", R"(duty="attestation")", Counted::kAttestations, true);
-    add("duty_missed_total", R"(duty="block-proposal")", Counted::kBlocks, true);
-    add("duty_missed_total", R"(duty="execution-payload-envelope")", Counted::kPayloads, true);
-    add("vc_not_included_attestations_total", R"(result="missed")", Counted::kAttestations, true);
-    add("vc_included_blocks_total", R"(result="orphaned")", Counted::kBlocks, true);
-    add("vc_included_attestations_total", "", Counted::kAttestations, false);
-    add("vc_included_blocks_total", R"(result="in_chain")", Counted::kBlocks, false);
+    add("duty_missed_total", R"(duty="attestation")", Counted::kAttestations, kAllMissed);
+    add("duty_missed_total", R"(duty="block-proposal")", Counted::kBlocks, kAllMissed);
+    add("duty_missed_total", R"(duty="execution-payload-envelope")", Counted::kPayloads, kAllMissed);
+    add("vc_not_included_attestations_total", R"(result="missed")", Counted::kAttestations, kSomeMissed);
+    add("vc_included_blocks_total", R"(result="orphaned")", Counted::kBlocks, kSomeMissed);
+    add("vc_included_attestations_total", "", Counted::kAttestations, kSomeDone);
+    add("vc_included_blocks_total", R"(result="in_chain")", Counted::kBlocks, kSomeDone);
 }
 
 }  // namespace holdfast::world

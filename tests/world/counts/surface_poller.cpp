@@ -46,7 +46,7 @@ private:
             const std::string metrics = co_await get(instance, "/metrics");
             if (!metrics.empty()) read_metrics(metrics, reading);
             const std::string page = co_await get(instance, "/");
-            read_status_page(page, reading);
+            read_status_page(page, scenario.epoch_slots(), reading);
             if (slot % kHistoryEverySlots == 0) co_await read_history(reading);
             if (slot % kHistoryEverySlots == 0) co_await run_status_command(reading);
             readings_.insert(std::ranges::upper_bound(readings_, slot, {}, &Reading::slot), std::move(reading));
@@ -66,9 +66,11 @@ private:
             read_validator_json(json, key, scenario.epoch_slots(), reading);
         }
         const std::string by_epoch = co_await get(reading.instance, "/earnings?form=csv");
-        read_earnings(by_epoch, scenario.epoch_slots(), reading);
+        read_earnings_csv(by_epoch, scenario.epoch_slots(), reading);
         const std::string by_validator = co_await get(reading.instance, "/earnings?form=csv&by=validator&epochs=2");
-        read_earnings(by_validator, scenario.epoch_slots(), reading);
+        read_earnings_csv(by_validator, scenario.epoch_slots(), reading);
+        const std::string report = co_await get(reading.instance, "/earnings?form=json&epochs=2");
+        read_earnings_json(report, scenario.epoch_slots(), reading);
     }
 
     Task<void> run_status_command(Reading& reading) {
