@@ -16,7 +16,6 @@
 #include "healthcheck/problems/problem.hpp"
 #include "healthcheck/redundancy.hpp"
 #include "healthcheck/restart_advice.hpp"
-#include "healthcheck/slot_history.hpp"
 #include "healthcheck/stake.hpp"
 #include "shared/base/result.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
@@ -25,6 +24,7 @@
 #include "shared/page/components.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/signing/remote/signer_state.hpp"
+#include "shared/validator/record/summaries.hpp"
 #include "shared/validator/reports/included_attestation.hpp"
 
 namespace holdfast::healthcheck {
@@ -115,6 +115,17 @@ struct Verdict {
     SigningState state{};
 };
 
+using validator::MissedInSlot;
+using validator::RunningSlots;
+using validator::SlotOutcome;
+
+// The duties of an upcoming slot.
+struct UpcomingSlot {
+    Slot slot;
+    std::size_t attestations{0};
+    bool block{false};
+};
+
 // /status: /healthz, and everything else that helps somebody who looks after the pair.
 struct StatusDocument {
     HealthDocument health;
@@ -162,6 +173,7 @@ struct StatusDocument {
     Reason decision_if_stuck{Reason::kStandbyNotReady};  // see decide_if_stuck()
     bool other_performs{false};                          // its heartbeats say that it is on duty and healthy
     MachineFacts facts{};
+    validator::RecordFindings findings{};
     // What the other instance has found by itself. Nothing without a current report.
     std::optional<std::vector<Problem>> other_problems{};
     // Derived from the fields above: problems/problem_list.hpp and page/verdict.hpp.

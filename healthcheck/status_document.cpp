@@ -1,6 +1,5 @@
 // The JSON form of /status: all of /healthz, and more.
 #include <algorithm>
-#include <map>
 
 #include "healthcheck/document.hpp"
 #include "healthcheck/document_forms.hpp"
@@ -208,30 +207,6 @@ void append_report(JsonWriter& text, const SlotReport& report) {
     });
 }
 
-struct Totals {
-    std::size_t due{0};
-    std::size_t attested{0};
-};
-
-// Of one epoch's slots that are still remembered, as far as they were performed here. A slot may have more than one report:
-// decided off duty, adopted, caught up.
-std::optional<Totals> totals(const std::vector<SlotReport>& recent, Epoch epoch) {
-    std::map<Slot, Totals> slots;
-    for (const SlotReport& report : recent) {
-        if (report.epoch != epoch || report.only_decided) continue;
-        Totals& slot = slots[report.slot];
-        slot.due = std::max(slot.due, report.due);
-        slot.attested += report.attested;
-    }
-    if (slots.empty()) return std::nullopt;
-    Totals sum;
-    for (const auto& [slot, one] : slots) {
-        sum.due += one.due;
-        sum.attested += std::min(one.attested, one.due);
-    }
-    return sum;
-}
-
 void append_missed_in(JsonWriter& text, const SlotOutcome& outcome) {
     text.array("missed", [&] {
         for (const MissedInSlot& missed : outcome.missed) {
@@ -240,6 +215,9 @@ void append_missed_in(JsonWriter& text, const SlotOutcome& outcome) {
                 text.member("reason", duties::code_of(missed.reason));
                 text.count("count", missed.count);
                 text.member("detail", missed.detail);
+                text.array("validators", [&] {
+                    for (const ValidatorIndex validator : missed.validators) text.value(to_string(validator));
+                });
             });
         }
     });
@@ -252,7 +230,11 @@ void append_slots(JsonWriter& text, const StatusDocument& status) {
                 text.member("slot", outcome.slot);
                 text.count("due", outcome.due);
                 text.count("attested", outcome.attested);
+                text.count("included", outcome.included);
                 text.count("waiting", outcome.waiting);
+                text.count("pending", outcome.pending);
+                text.count("unknown", outcome.unknown);
+                text.member("duties_known", outcome.duties_known);
                 text.member("performed", outcome.performed);
                 text.member("block_due", outcome.block_due);
                 text.member("block_done", outcome.block_done);
@@ -290,14 +272,21 @@ void append_other(JsonWriter& text, const StatusDocument& status) {
 }
 
 void append_last_epoch(JsonWriter& text, const StatusDocument& status) {
-    const bool passed = status.epoch && status.epoch->value > 0;
-    const auto sum = passed ? totals(status.recent, *status.epoch - 1) : std::nullopt;
-    if (!sum) return text.null("last_epoch");
+    std::size_t due = 0;
+    std::size_t attested = 0;
+    std::size_t missed = 0;
+    for (const SlotOutcome& outcome : status.slots) {
+        if (outcome.epoch + 1 != status.epoch || !outcome.performed) continue;
+        due += outcome.due;
+        attested += outcome.attested;
+        for (const MissedInSlot& one : outcome.missed) missed += one.duty == duties::DutyKind::kAttestation ? one.count : 0;
+    }
+    if (due == 0) return text.null("last_epoch");
     text.object("last_epoch", [&] {
         text.member("epoch", *status.epoch - 1);
-        text.count("due", sum->due);
-        text.count("attested", sum->attested);
-        text.count("missed", sum->due - sum->attested);
+        text.count("due", due);
+        text.count("attested", attested);
+        text.count("missed", missed);
     });
 }
 
@@ -312,6 +301,7 @@ void append_outcome(JsonWriter& text, const std::optional<Performance>& performa
         text.object("missed", [&] {
             for (const auto& [reason, count] : outcome.missed) text.count(reason, count);
         });
+        text.count("unknown_slots", outcome.unknown_slots);
         text.count("wrong_head", outcome.wrong_head);
         text.count("network_due", outcome.network_due);
         text.count("network_included", outcome.network_included);

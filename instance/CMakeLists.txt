@@ -10,6 +10,7 @@ holdfast_module(instance_services
         keymanager/manager.cpp keymanager/manager_sync.cpp keymanager/pairing.cpp keymanager/pairing_query.cpp
         keymanager/protectors.cpp keymanager/requests.cpp
         notify/dispatcher.cpp notify/events.cpp notify/message_queue.cpp notify/messages.cpp notify/milestones.cpp
+        notify/lost_proposals.cpp
         notify/notifications.cpp notify/ping.cpp notify/receiver.cpp notify/record.cpp notify/warnings.cpp
         validators/detail_page.cpp validators/duty_history.cpp validators/life_stage.cpp validators/list_builder.cpp
         validators/list_page.cpp validators/queue_cache.cpp validators/remaining_duties.cpp validators/validator_json.cpp

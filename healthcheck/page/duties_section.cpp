@@ -27,36 +27,37 @@ struct Cell {
     std::string sentence;
 };
 
+bool is_unknown(const SlotOutcome& outcome) { return outcome.unknown > 0 || !outcome.duties_known; }
+
 std::string tooltip_of(const SlotOutcome& outcome) {
-    std::string text = "slot " + to_string(outcome.slot) + ": ";
-    if (!outcome.performed) return text + "off duty: prepared but not signed here";
-    if (outcome.due > 0) text += std::to_string(outcome.attested) + " of " + std::to_string(outcome.due) + " attested";
-    if (outcome.due == 0) text += outcome.missed.empty() ? "all duties done" : "duties missed";
-    if (outcome.block_done) text += "; block proposed";
-    if (outcome.waiting > 0) text += "; " + std::to_string(outcome.waiting) + " signed, but not yet accepted by a beacon node";
-    for (const MissedInSlot& missed : outcome.missed) {
-        text += "; missed " + duties_text(missed.count, missed.duty) + ": " + why_text(missed.reason, missed.detail);
-    }
+    std::vector<std::string> parts;
+    if (outcome.due > 0) parts.push_back(std::to_string(outcome.attested) + " of " + std::to_string(outcome.due) + " attested");
+    if (outcome.block_done) parts.emplace_back("block proposed");
+    if (outcome.waiting > 0)
+        parts.push_back(std::to_string(outcome.waiting) + " signed, but not yet accepted by a beacon node");
+    for (const MissedInSlot& missed : outcome.missed)
+        parts.push_back("missed " + duties_text(missed.count, missed.duty) + ": " + why_text(missed.reason, missed.detail));
+    if (outcome.pending > 0) parts.push_back(std::to_string(outcome.pending) + " not yet seen in a block");
+    if (outcome.unknown > 0) parts.push_back(std::to_string(outcome.unknown) + " unknown, because blocks are missing");
+    if (!outcome.duties_known) parts.emplace_back("what was due is unknown");
+    if (parts.empty()) parts.emplace_back("all duties done");
+    if (!outcome.performed) parts.emplace_back("this instance was off duty");
+    std::string text = "slot " + to_string(outcome.slot);
+    for (std::size_t i = 0; i < parts.size(); ++i) text += (i == 0 ? ": " : "; ") + parts[i];
     return text;
 }
 
 Cell cell_of(const SlotOutcome& outcome) {
-    Cell cell{"done", "done", tooltip_of(outcome)};
-    if (!outcome.performed) {
-        cell.css_class = "off";
-        cell.word = "off duty";
-    } else if (!outcome.missed.empty()) {
+    std::string text = tooltip_of(outcome);
+    if (!outcome.missed.empty()) {
         const bool all = outcome.attested == 0 && !outcome.block_done;
-        cell.css_class = all ? "missed" : "part";
-        cell.word = all ? "missed" : "partly missed";
-    } else if (outcome.waiting > 0) {
-        cell.css_class = "waiting";
-        cell.word = "publishing";
-    } else if (outcome.block_done) {
-        cell.css_class = "done block";
-        cell.word = "block proposed";
+        return {all ? "missed" : "part", all ? "missed" : "partly missed", std::move(text)};
     }
-    return cell;
+    if (is_unknown(outcome)) return {"gone", "not known", std::move(text)};
+    if (outcome.waiting + outcome.pending > 0) return {"waiting", "pending", std::move(text)};
+    if (outcome.block_done) return {"done block", "block proposed", std::move(text)};
+    if (!outcome.performed) return {"off", "done elsewhere", std::move(text)};
+    return {"done", "done", std::move(text)};
 }
 
 Cell cell_of(const UpcomingSlot& coming) {
@@ -74,8 +75,14 @@ Cell cell_of(const UpcomingSlot& coming) {
 
 // The duties of the current slot are reported one by one, and those that need no quorum may finish long before the others.
 bool is_still_due(const UpcomingSlot& coming, const SlotOutcome& outcome) {
-    if (coming.slot != outcome.slot || !outcome.performed || !outcome.missed.empty()) return false;
+    if (coming.slot != outcome.slot || !outcome.missed.empty()) return false;
     return (coming.attestations > 0 && outcome.attested + outcome.waiting == 0) || (coming.block && !outcome.block_done);
+}
+
+Epoch first_epoch_in_grid(const StatusDocument& status) {
+    const Epoch now = status.epoch.value_or(Epoch{});
+    const Epoch first = status.slots.empty() ? now : std::min(now, status.slots.back().epoch);
+    return now - first > kEpochsBefore ? now - kEpochsBefore : first;
 }
 
 class SlotGrid {
@@ -90,9 +97,7 @@ public:
 
     void write(Html& html) const {
         const Epoch now = *status_.epoch;
-        Epoch first = now;
-        if (!status_.slots.empty()) first = std::min(first, status_.slots.back().epoch);
-        if (now - first > kEpochsBefore) first = now - kEpochsBefore;
+        const Epoch first = first_epoch_in_grid(status_);
         Epoch last = now;
         if (!status_.coming.empty()) last = std::max(last, Epoch{status_.coming.back().slot.value / status_.slots_per_epoch});
         html.element("table", {{"class", "slots"}, {"role", "grid"}, {"aria-labelledby", "slots"}}, [&] {
@@ -123,11 +128,10 @@ private:
         });
     }
 
-    // The cell for a slot without a report.
+    // The cell for a slot in which the record has no duty.
     [[nodiscard]] Cell empty_cell(Slot slot) const {
         const std::string name = "slot " + to_string(slot) + ": ";
-        const auto ran = [slot](const RunningSlots& awake) { return awake.first <= slot && slot <= awake.last; };
-        if (slot < *status_.slot && std::ranges::none_of(status_.awake, ran)) {
+        if (slot < *status_.slot && (status_.awake.empty() || slot < status_.awake.front().first)) {
             return {"gone", "not known", name + "unknown, because this process was not running"};
         }
         return {"none", "", name + "no duty"};
@@ -139,11 +143,11 @@ void write_legend(Html& html) {
         std::string_view css_class;
         std::string_view word;
     };
-    constexpr Kind kKinds[] = {{"done", "done"},          {"done block", "block proposed"},
-                               {"waiting", "publishing"}, {"part", "partly missed"},
-                               {"missed", "missed"},      {"off", "off duty"},
-                               {"ahead", "due"},          {"ahead block", "proposal due"},
-                               {"none", "no duty"},       {"gone", "did not run"}};
+    constexpr Kind kKinds[] = {{"done", "done"},       {"done block", "block proposed"},
+                               {"waiting", "pending"}, {"part", "partly missed"},
+                               {"missed", "missed"},   {"off", "done elsewhere"},
+                               {"ahead", "due"},       {"ahead block", "proposal due"},
+                               {"none", "no duty"},    {"gone", "not known"}};
     html.element("p", {{"class", "legend"}, {"aria-hidden", "true"}}, [&] {
         for (const Kind& kind : kKinds) {
             html.element("span", {}, [&] {
@@ -156,17 +160,28 @@ void write_legend(Html& html) {
 
 void write_missed(Html& html, const StatusDocument& status) {
     const std::vector<MissedSum> sums = sum_missed_duties(status, Epoch{0});
-    if (sums.empty()) return html.element("p", {{"class", "faint"}}, "Nothing was missed in these slots.");
+    const auto unknown = static_cast<std::size_t>(std::ranges::count_if(status.slots, is_unknown));
+    if (unknown > 0) {
+        html.element("p", {{"class", "faint"}}, "The results of " + page::count_text(unknown, "slot") + " are unknown.");
+    } else if (sums.empty() && !status.awake.empty()) {
+        const Slot start = status.awake.front().first;
+        const bool has_all = start.value <= first_epoch_in_grid(status).value * status.slots_per_epoch;
+        html.element(
+            "p", {{"class", "faint"}},
+            has_all ? "Nothing was missed in these slots." : "Nothing was missed since slot " + to_string(start) + ".");
+    }
+    if (sums.empty()) return;
     html.element("details", {}, [&] {
         html.element("summary", {}, "Missed duties");
         html.element("table", {{"class", "rows"}}, [&] {
-            page::write_head(html, {"Slots", "Missed", "Why"});
+            page::write_head(html, {"Slots", "Missed", "Why", "Validators"});
             html.element("tbody", {}, [&] {
                 for (const MissedSum& sum : sums) {
                     html.element("tr", {}, [&] {
                         html.element("th", {{"scope", "row"}, {"class", "number"}}, slots_text(sum.first, sum.last));
                         html.element("td", {}, duties_text(sum.count, sum.duty));
                         html.element("td", {{"class", "wide"}}, why_text(sum.reason, sum.detail));
+                        html.element("td", {{"class", "wide"}}, validators_text(sum));
                     });
                 }
             });
@@ -195,15 +210,24 @@ void write_last_epoch(Html& html, const StatusDocument& status) {
     const Epoch last = *status.epoch - 1;
     std::size_t due = 0;
     std::size_t attested = 0;
+    std::size_t pending = 0;
+    bool known = !status.awake.empty() && status.awake.front().first.value <= last.value * status.slots_per_epoch;
     for (const SlotOutcome& outcome : status.slots) {
-        if (outcome.epoch != last || !outcome.performed) continue;
+        if (outcome.epoch != last) continue;
+        known = known && !is_unknown(outcome);
+        std::size_t decided = outcome.attested;
+        for (const MissedInSlot& missed : outcome.missed)
+            decided += missed.duty == duties::DutyKind::kAttestation ? missed.count : 0;
         due += outcome.due;
         attested += outcome.attested;
+        pending += outcome.due - std::min(outcome.due, decided);
     }
-    if (due == 0)
-        return write_tile(html, "Last epoch", "off duty", "this instance had no attestations in epoch " + to_string(last));
+    const std::string epoch = "epoch " + to_string(last);
+    if (!known) return write_tile(html, "Last epoch", "unknown", "this instance has not seen all of " + epoch);
+    if (due == 0) return write_tile(html, "Last epoch", "none", "no attestation was due in " + epoch);
     write_tile(html, "Last epoch", std::to_string(attested) + " of " + std::to_string(due),
-               "attestations of epoch " + to_string(last) + " published by this instance", attested == due);
+               "attestations of " + epoch + (pending > 0 ? "; " + std::to_string(pending) + " pending" : ""),
+               attested + pending == due);
 }
 
 }  // namespace

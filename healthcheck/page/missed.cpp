@@ -18,6 +18,8 @@ std::vector<MissedSum> sum_missed_duties(const StatusDocument& status, Epoch fro
             }
             sum->count += missed.count;
             sum->first = outcome.slot;
+            sum->validators.insert(missed.validators.begin(), missed.validators.end());
+            sum->names_all = sum->names_all && missed.validators.size() == missed.count;
         }
     }
     return sums;
@@ -27,8 +29,15 @@ std::string slots_text(Slot first, Slot last) {
     return first == last ? to_string(last) : to_string(first) + " to " + to_string(last);
 }
 
-const duties::MissedReasonText& text_of(duties::MissedReason reason) {
-    return *std::ranges::find(duties::missed_reasons(), reason, &duties::MissedReasonText::reason);
+std::string validators_text(const MissedSum& sum) {
+    if (sum.validators.empty()) return {};
+    std::string text = sum.validators.size() == 1 && sum.names_all ? "validator" : "validators";
+    std::size_t named = 0;
+    for (const ValidatorIndex validator : sum.validators) {
+        if (named == duties::ValidatorNames::kNamedMax) break;
+        text += (named++ == 0 ? " " : ", ") + to_string(validator);
+    }
+    return text + (sum.names_all && named == sum.validators.size() ? "" : " and others");
 }
 
 std::string duties_text(std::size_t count, duties::DutyKind duty) {

@@ -41,7 +41,7 @@ private:
     // Whether the check that shows the cause of these misses has recovered since.
     [[nodiscard]] bool cause_has_ended(const MissedSum& sum) const {
         using enum duties::MissedReason;
-        if (sum.reason == kFenced || sum.reason == kSuspended) return true;
+        if (sum.reason == kFenced) return true;
         if (!status_.slot || *status_.slot < sum.last) return false;
         const WallTime missed_at =
             status_.now - status_.into_slot - static_cast<std::int64_t>(*status_.slot - sum.last) * status_.slot_duration;
@@ -69,8 +69,14 @@ private:
     // Reports all misses of this epoch and the previous one as a single problem. The table of missed duties lists every reason.
     void add_missed_duties() {
         std::vector<MissedSum> sums = sum_missed_duties(status_, previous_epoch());
-        // The instance that was previously on duty most likely performed these.
-        std::erase_if(sums, [](const MissedSum& sum) { return sum.reason == duties::MissedReason::kNotAdoptable; });
+        // The table of missed duties has these. Halts and waits are problems of their own, the instance on duty reports its
+        // misses, and the check `inclusion` tells a fault from the few messages that a healthy network leaves out.
+        std::erase_if(sums, [](const MissedSum& sum) {
+            using enum duties::MissedReason;
+            if (sum.reason == kNotIncluded)
+                return sum.duty != duties::DutyKind::kProposal && sum.duty != duties::DutyKind::kEnvelope;
+            return sum.reason == kNotAdoptable || sum.reason == kSuspended || sum.reason == kOffDuty;
+        });
         if (sums.empty()) return;
         // The most valuable duty comes first.
         std::ranges::stable_sort(sums, {}, [](const MissedSum& sum) {
@@ -127,7 +133,42 @@ private:
     }
 };
 
+// Nothing for a problem that is not about failing duties.
+std::optional<duties::MissedReason> main_reason_of(health::ProblemCode code, const validator::RecordFindings& findings) {
+    using enum health::ProblemCode;
+    switch (code) {
+        case kNotIncluded:
+        case kRecurringLosses:
+        case kFailedOnDuty: return findings.message_loss.value_or(duties::MissedReason::kNotIncluded);
+        case kDutiesFailing:
+        case kAttestationsFailing: return findings.attestation_failure;
+        case kSyncMessagesFailing: return findings.sync_failure;
+        case kProposalsFailing: return findings.proposal_loss;
+        default: return std::nullopt;
+    }
+}
+
 }  // namespace
+
+void add_record_findings(const validator::RecordFindings& findings, std::vector<Problem>& problems) {
+    using enum health::ProblemCode;
+    for (Problem& problem : problems) {
+        if (const std::optional<duties::MissedReason> reason = main_reason_of(problem.code, findings))
+            problem.action = text_of(*reason).advice;
+    }
+    for (const validator::FailingDuty& failing : findings.failing) {
+        std::string name{to_string(failing.duty)};
+        std::ranges::replace(name, '-', ' ');
+        problems.push_back({.code = kDutyKeepsFailing,
+                            .detail = "in each of its last " + std::to_string(failing.slots) + " slots, " +
+                                      why_text(failing.reason, failing.detail),
+                            .subject = std::string{to_string(failing.duty)},
+                            .value = std::move(name),
+                            .action = std::string{text_of(failing.reason).advice}});
+    }
+    if (!findings.wrong_heads.empty()) problems.push_back({kWrongHeads, findings.wrong_heads});
+    if (!findings.low_participation.empty()) problems.push_back({kLowParticipation, findings.low_participation});
+}
 
 void add_missed_duty_problems(const StatusDocument& status, std::vector<Problem>& problems) {
     MissedDutyFinder{status, problems}.find();

@@ -7,6 +7,7 @@
 #include "healthcheck/other_instance.hpp"
 #include "healthcheck/problems/deadline.hpp"
 #include "healthcheck/problems/disk_problems.hpp"
+#include "healthcheck/problems/missed_problems.hpp"
 #include "shared/base/text.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/health/problems.hpp"
@@ -109,6 +110,7 @@ public:
         add_certificates();
         add_setup();
         add_alarms();
+        add_record_findings(status_.findings, problems_);
         const std::string machine = own_machine_of(status_);
         for (Problem& problem : problems_) {
             if (!row_of(problem.code).shared) problem.machine = machine;

@@ -36,13 +36,16 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     document.epoch = parts.nodes->spec().epoch_of(slot);
     document.active_validators = parts.engine->validators().active().size();
     document.held_back = parts.engine->validators().held_back();
-    if (parts.engine->safety() != nullptr) document.first_vote = parts.engine->safety()->first_vote();
     const Duration into_slot = now - slots->start_of(slot);
     document.into_slot = into_slot;
-    document.slots.assign(parts.history.slots().begin(), parts.history.slots().end());
-    document.awake.assign(parts.history.awake().begin(), parts.history.awake().end());
     document.slots_per_epoch = parts.nodes->spec().slots_per_epoch();
     document.slot_duration = parts.nodes->spec().slot_duration();
+    if (parts.engine->duties() != nullptr) {
+        document.first_vote = parts.engine->reports().record().first_included();
+        document.slots = parts.engine->reports().record().summaries();
+        document.awake = parts.engine->reports().record().running_slots();
+        document.findings = parts.engine->reports().findings();
+    }
     if (const validator::SplitWatch* split = parts.engine->split()) {
         document.other_hold = split->other_hold();
         document.young_hold = split->has_young_hold();

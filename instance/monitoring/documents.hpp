@@ -3,7 +3,6 @@
 
 #include "healthcheck/clean_shutdowns.hpp"
 #include "healthcheck/document.hpp"
-#include "healthcheck/slot_history.hpp"
 #include "instance/config/settings.hpp"
 #include "instance/failover/driver.hpp"
 #include "instance/failover/peer.hpp"
@@ -30,7 +29,6 @@ struct Parts {
     healthcheck::Configuration configuration;
     WallTime started;
     std::string step;  // of the start
-    const healthcheck::SlotHistory& history;
     UpcomingDutyCounter& coming;
     const Driver* driver{nullptr};
     const beacon::BeaconNodes* nodes{nullptr};

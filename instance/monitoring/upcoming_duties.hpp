@@ -5,7 +5,7 @@
 #include <map>
 #include <vector>
 
-#include "healthcheck/slot_history.hpp"
+#include "healthcheck/document.hpp"
 #include "shared/validator/engine.hpp"
 
 namespace holdfast::instance {

@@ -4,7 +4,6 @@
 #include <iterator>
 
 #include "healthcheck/other_instance.hpp"
-#include "healthcheck/page/missed.hpp"
 #include "healthcheck/sight.hpp"
 #include "instance/notify/messages.hpp"
 
@@ -25,12 +24,14 @@ constexpr Duration kMilestoneInterval = std::chrono::seconds{30};
 
 void NotableEvents::restore(const NotificationRecord& stored) {
     warnings_.restore(stored);
+    proposals_.restore(stored);
     activations_.skip_through(stored.activations);
     exits_.skip_through(stored.exits);
 }
 
 void NotableEvents::on_other(const NotificationRecord& other, SteadyTime now) {
     warnings_.on_other(other, now);
+    proposals_.on_other(other);
     activations_.skip_through(other.activations);
     exits_.skip_through(other.exits);
     other_heard_ = now;
@@ -39,6 +40,7 @@ void NotableEvents::on_other(const NotificationRecord& other, SteadyTime now) {
 NotificationRecord NotableEvents::record() const {
     NotificationRecord record{.activations = activations_.through(), .exits = exits_.through()};
     warnings_.describe(record);
+    proposals_.describe(record);
     return record;
 }
 
@@ -64,10 +66,7 @@ std::vector<Notification> NotableEvents::update(const healthcheck::StatusDocumen
                   std::to_string(slashed_) + (slashed_ == 1 ? " validator has" : " validators have") + " been slashed. " +
                       action_of(healthcheck::Problem{health::ProblemCode::kSlashed})});
     }
-    // If the other instance is running, it reports whether its block was lost.
-    for (Notification& block : std::exchange(blocks_of_other_, {})) {
-        if (!other_summary_of(status)) announce(std::move(block));
-    }
+    for (Notification& lost : proposals_.update(status, hears_other(status.steady_now))) announce(std::move(lost));
     add_milestones(status, validators);
     std::vector<Notification> notifications = std::exchange(announced_, {});
     for (Notification& event : notifications) {
@@ -109,8 +108,8 @@ void NotableEvents::add_milestones(const healthcheck::StatusDocument& status, co
         if (!batches->through()) batches->skip_through(validators.epoch);
     }
     // After a start, the other instance's record must arrive first. A standby that gets none assumes that they were sent.
-    const bool hears_other = other_heard_ && now - *other_heard_ <= kOtherHeardFor;
-    if (now - phase_since_ < kRecordArrives || (!status.health.on_duty && (hears_other || !other_is_on_duty(status)))) return;
+    if (now - phase_since_ < kRecordArrives || (!status.health.on_duty && (hears_other(now) || !other_is_on_duty(status))))
+        return;
     milestones_read_ = now;
     Milestones recent = validators.milestones();
     const std::vector<Milestone> activated = activations_.take(std::move(recent.activations), now);
@@ -120,33 +119,6 @@ void NotableEvents::add_milestones(const healthcheck::StatusDocument& status, co
     if (!exited.empty()) announce(exit_notice(exited, status.now));
 }
 
-void NotableEvents::on_report(const duties::DutyReport& report) {
-    std::optional<Notification> missed = on_duty(report);
-    if (!missed) return;
-    const bool signed_by_other = report.taken_over && report.missed.contains(duties::MissedReason::kAlreadyRecorded);
-    (signed_by_other ? blocks_of_other_ : announced_).push_back(std::move(*missed));
-}
-
-std::optional<Notification> NotableEvents::on_duty(const duties::DutyReport& report) {
-    if (report.kind != duties::DutyKind::kProposal || report.only_decided || report.missed_count() == 0) return std::nullopt;
-    const auto& [reason, what] = *report.missed.begin();
-    if (reason == duties::MissedReason::kFenced || (reason == duties::MissedReason::kAlreadyRecorded && report.taken_over)) {
-        return Notification{"proposal", Severity::kWarning,
-                            "the block of slot " + std::to_string(report.slot.value) +
-                                " was due during a takeover and was left to the other instance; check that it is in the chain"};
-    }
-    return Notification{"proposal", Severity::kCritical,
-                        "the block of slot " + std::to_string(report.slot.value) +
-                            " was missed: " + std::string{healthcheck::text_of(reason).summary} +
-                            report.validators.suffix("; ") + ". The status page's table of missed duties says what to check." +
-                            (what.detail.empty() ? "" : " Detail: " + what.detail)};
-}
-
-Notification NotableEvents::on_orphaned_block(Slot slot) {
-    return {
-        "proposal", Severity::kCritical,
-        "the block of slot " + std::to_string(slot.value) +
-            " was published but is not in the chain. If this happens again, check the load of the beacon node and the relays"};
-}
+bool NotableEvents::hears_other(SteadyTime now) const { return other_heard_ && now - *other_heard_ <= kOtherHeardFor; }
 
 }  // namespace holdfast::instance

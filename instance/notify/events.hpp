@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include "instance/notify/lost_proposals.hpp"
 #include "instance/notify/milestones.hpp"
 #include "instance/notify/warnings.hpp"
-#include "shared/duties/duty_report.hpp"
 
 namespace holdfast::instance {
 
@@ -30,8 +30,6 @@ public:
     void on_other(const NotificationRecord& other, SteadyTime now);
     // update() reports that this instance went on duty, unless it only resumed after a failed handover.
     void on_change(const healthcheck::Change& change, SteadyTime now);
-    // update() reports a missed block.
-    void on_report(const duties::DutyReport& report);
     // A single event.
     void announce(Notification event) { announced_.push_back(std::move(event)); }
     // Returns the new notifications since the last call.
@@ -39,13 +37,10 @@ public:
 
     [[nodiscard]] Warnings& warnings() { return warnings_; }
     [[nodiscard]] const Warnings& warnings() const { return warnings_; }
+    [[nodiscard]] LostProposals& proposals() { return proposals_; }
+    [[nodiscard]] const LostProposals& proposals() const { return proposals_; }
     // Without `delivered` and `failing_since`.
     [[nodiscard]] NotificationRecord record() const;
-
-    // Reports a missed block proposal.
-    [[nodiscard]] static std::optional<Notification> on_duty(const duties::DutyReport& report);
-    // Reports a block that was published but is not in the chain.
-    [[nodiscard]] static Notification on_orphaned_block(Slot slot);
 
 private:
     struct Takeover {
@@ -56,7 +51,7 @@ private:
 
     Warnings warnings_;
     std::vector<Notification> announced_;
-    std::vector<Notification> blocks_of_other_;
+    LostProposals proposals_;
     std::optional<SteadyTime> other_heard_;
     std::optional<std::pair<bool, bool>> phase_;  // starting, on duty
     SteadyTime phase_since_;
@@ -69,6 +64,7 @@ private:
     // Nothing while its cause is not known yet.
     [[nodiscard]] std::optional<Notification> describe_takeover(const Takeover& takeover,
                                                                 const healthcheck::StatusDocument& status);
+    [[nodiscard]] bool hears_other(SteadyTime now) const;
     void add_milestones(const healthcheck::StatusDocument& status, const ValidatorFacts& validators);
 };
 

@@ -140,8 +140,8 @@ void Notifications::announce(Notification event) {
     if (has_receivers()) events_.announce(std::move(event));
 }
 
-void Notifications::on_duty(const duties::DutyReport& report) {
-    if (has_receivers()) events_.on_report(report);
+void Notifications::on_outcome(const duties::DutyOutcome& outcome) {
+    if (has_receivers()) events_.proposals().on_outcome(outcome, clock_.steady());
 }
 
 void Notifications::describe(healthcheck::MachineFacts& facts) const {

@@ -38,8 +38,9 @@ public:
     [[nodiscard]] healthcheck::PairReport add_record(healthcheck::PairReport report) const;
     // A single event.
     void announce(Notification event);
-    void on_duty(const duties::DutyReport& report);
-    void on_orphaned_block(Slot slot) { announce(NotableEvents::on_orphaned_block(slot)); }
+    void on_outcome(const duties::DutyOutcome& outcome);
+    // See LostProposals.
+    [[nodiscard]] bool is_unreported(Slot slot) const { return has_receivers() && events_.proposals().is_unreported(slot); }
     void on_node_change(std::string text) { announce({"beacon_nodes", Severity::kInfo, std::move(text)}); }
 
     // The operator was told that all keys were removed, and not yet that there are keys again.

@@ -38,6 +38,8 @@ void notification_record_fields(json::Fields& fields, NotificationRecord& record
     fields.omit_empty("summaries", record.summaries);
     fields.omit_empty("activations", record.activations);
     fields.omit_empty("exits", record.exits);
+    fields.omit_empty("proposals_from", record.proposals_from);
+    fields.omit_empty("lost_proposals", record.lost_proposals, json::List{json::Plain{}, kAlertIdsMax, "too many slots"});
     fields.omit_empty("delivered", record.delivered);
     fields.omit_empty("awaits_response", record.awaits_response);
 }

@@ -35,6 +35,9 @@ struct NotificationRecord {
     // The epochs up to which validators' activations and exits need no further notification.
     std::optional<Epoch> activations{};
     std::optional<Epoch> exits{};
+    // Lost blocks and payloads need no further notification before this slot, and in the listed ones.
+    std::optional<Slot> proposals_from{};
+    std::vector<Slot> lost_proposals{};
     std::optional<WallTime> failing_since{};  // the first of the starts that have failed since the last good one
     // These are not stored.
     bool delivered{false};        // the receivers have accepted everything

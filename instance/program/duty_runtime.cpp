@@ -116,14 +116,11 @@ void DutyRuntime::create_engine() {
 
 // What the engine tells the instance.
 void DutyRuntime::add_observers(validator::EngineHooks& hooks) {
-    hooks.on_report = [this](const duties::SlotReport& report) {
-        context_.engine_metrics.on_report(report);
-        history_.note(report);
-    };
-    hooks.on_duty = [this](const duties::DutyReport& report) {
-        context_.engine_metrics.on_duty(report);
-        history_.note(report);
-        context_.notifications.on_duty(report);
+    hooks.on_report = [this](const duties::SlotReport& report) { context_.engine_metrics.on_report(report); };
+    hooks.on_duty = [this](const duties::DutyReport& report) { context_.engine_metrics.on_duty(report); };
+    hooks.on_outcome = [this](const duties::DutyOutcome& outcome) {
+        context_.engine_metrics.on_outcome(outcome);
+        context_.notifications.on_outcome(outcome);
     };
     hooks.on_event = [this](const beacon::NodeEventAt& at, const std::optional<Duration>& into_slot) {
         context_.engine_metrics.on_event(at, into_slot);
@@ -132,14 +129,9 @@ void DutyRuntime::add_observers(validator::EngineHooks& hooks) {
         const std::string news = context_.clock.on_block(at.node, head->slot, *engine_->slots(), at.received);
         if (!news.empty()) log_line(context_.clock.problem().empty() ? LogLevel::kInfo : LogLevel::kError, news);
     };
-    hooks.on_inclusion = [this](const validator::InclusionReport& report) {
-        context_.engine_metrics.on_inclusion(report);
-        if (report.blocks_orphaned > 0) context_.notifications.on_orphaned_block(report.slot);
-    };
+    hooks.on_inclusion = [this](const validator::InclusionReport& report) { context_.engine_metrics.on_inclusion(report); };
     hooks.on_turn = [this] {
         notify_watchdog();
-        const WallTime now = context_.clock.now();
-        if (now >= engine_->slots()->genesis()) history_.awake(engine_->slots()->slot_at(now));
         extension_.on_turn();
     };
     hooks.on_keys = [this] { keys_.configuration().on_keys(); };
@@ -150,6 +142,7 @@ void DutyRuntime::add_sources(validator::EngineHooks& hooks) {
     const duties::ValidatorRegistry& registry = context_.registry;
     const SignerStack& signer = keys_.signer();
     hooks.is_enabled = [&registry](const PublicKey& key) { return registry.may_sign(registry.share_key(key)); };
+    hooks.is_unreported = [this](Slot slot) { return context_.notifications.is_unreported(slot); };
     hooks.clock_trouble = [this] { return context_.clock.problem(); };
     hooks.signers = [this, &signer] { return signer.remote_signers().check(signer.guarded(), context_.role->on_duty()); };
     hooks.unsignable_keys = [&signer, &registry] {

@@ -4,7 +4,6 @@
 
 #include <memory>
 
-#include "healthcheck/slot_history.hpp"
 #include "instance/earnings/earnings.hpp"
 #include "instance/nodes/configured_nodes.hpp"
 #include "instance/program/key_runtime.hpp"
@@ -30,7 +29,6 @@ public:
     // See may_be_clone(). Valid after start().
     [[nodiscard]] bool maybe_cloned() const { return maybe_cloned_; }
     [[nodiscard]] ConfiguredNodes& configured_nodes() { return configured_nodes_; }
-    [[nodiscard]] const healthcheck::SlotHistory& history() const { return history_; }
     // Null without --earnings-days, and before the nodes are connected.
     [[nodiscard]] Earnings* earnings() const { return earnings_.get(); }
 
@@ -38,7 +36,6 @@ private:
     Context& context_;
     KeyRuntime& keys_;
     Extension& extension_;
-    healthcheck::SlotHistory history_;
     ConfiguredNodes configured_nodes_;
     std::unique_ptr<beacon::BeaconNodes> nodes_;
     std::unique_ptr<protection::HttpQuorumClient> quorum_;

@@ -97,7 +97,6 @@ Parts MonitoringRuntime::parts() {
         .configuration = live.current(),
         .started = started_,
         .step = context_.step,
-        .history = duties_.history(),
         .coming = upcoming_,
         .nodes = nodes,
         .quorum = quorum,

@@ -12,6 +12,7 @@
 
 #include "shared/base/time.hpp"
 #include "shared/base/types.hpp"
+#include "shared/beacon/messages/blocks_types.hpp"
 #include "shared/duties/missed_reasons.hpp"
 #include "shared/duties/validator_names.hpp"
 
@@ -54,12 +55,19 @@ struct BasicReport {
     [[nodiscard]] std::size_t missed_count() const;
 };
 
+// What a block of ours earned on the execution layer, as far as this instance knows.
+struct BlockPayment {
+    std::optional<beacon::Wei> value{};
+    std::optional<Address> payee{};
+};
+
 struct DutyReport : BasicReport {
     DutyKind kind{};
     std::size_t done{0};        // signed, and accepted by a node
     bool taken_over{false};     // the gate was closed when it was due
     ValidatorNames validators;  // all whose duty this is
     std::optional<Root> block;  // of a proposal: what a node has accepted
+    BlockPayment payment;       // of that block
     std::string what;           // for people: which block, from which node, worth what
     // What single nodes gave, by node: values of blocks in Wei (consensus, payload), participants of aggregates or
     // contributions (first only).

@@ -1,5 +1,6 @@
 #include "shared/duties/missed_reasons.hpp"
 
+#include <algorithm>
 #include <array>
 
 #include "shared/base/assert.hpp"
@@ -44,7 +45,8 @@ constexpr std::array kReasons{
                      "different duty. A second attestation for the epoch would be refused, so none is signed. The previous"
                      " instance may have published the recorded one."},
     MissedReasonText{MissedReason::kSigningFailed, "signing_failed", "the message could not be signed",
-                     "The key is not loaded, or the signer failed. The slot's log line contains the error."},
+                     "The signer refused or failed, or the key is not loaded. Check the signer's log. The slot's log line "
+                     "contains the error."},
     MissedReasonText{MissedReason::kPublishFailed, "publish_failed", "no beacon node accepted the signed message",
                      "On every attempt, each beacon node was unreachable or rejected the message. This reason also appears"
                      " if a block was accepted by a relay or only broadcast, and did not reach the chain. The slot's log "
@@ -99,20 +101,26 @@ constexpr std::array kReasons{
                      "The chain lost stake where the other instance stopped following it, so this instance signs no new "
                      "source. While that lasts, the health check `chain_split` names the beacon nodes and says how to decide."},
     MissedReasonText{MissedReason::kSuspended, "suspended", "the instance could not rule out a second signer",
-                     "A doppelganger wait began during the duty, or the clock is more than half an epoch behind the chain. "
-                     "The wait ends by itself. A wrong clock must be corrected."},
+                     "The validator is halted or in a doppelganger wait, or the clock is more than half an epoch behind the "
+                     "chain. A wait ends by itself. A halt must be lifted, and a wrong clock corrected."},
+    MissedReasonText{MissedReason::kNotSigned, "not_signed", "the duty was not signed in time",
+                     "The instance was on duty, but the duty did not finish or was not known in its slot. Check whether the "
+                     "signer, the disk or a beacon node hangs."},
+    MissedReasonText{MissedReason::kNotIncluded, "not_included", "the message was published but is not in the chain",
+                     "Check the beacon node's peer count, load and log."},
+    MissedReasonText{MissedReason::kOffDuty, "off_duty", "the other instance was on duty, or none was",
+                     "This instance was on standby or not running. If the other instance was on duty, its status page has "
+                     "the reason."},
 };
 
 }  // namespace
 
 std::span<const MissedReasonText> missed_reasons() { return kReasons; }
 
-std::string_view code_of(MissedReason reason) {
-    for (const MissedReasonText& text : kReasons) {
-        if (text.reason == reason) return text.code;
-    }
-    HOLDFAST_ASSERT(false && "missed reason without a description");
-    return {};
+const MissedReasonText& text_of(MissedReason reason) {
+    const auto* text = std::ranges::find(kReasons, reason, &MissedReasonText::reason);
+    HOLDFAST_ASSERT(text != kReasons.end());
+    return *text;
 }
 
 }  // namespace holdfast::duties

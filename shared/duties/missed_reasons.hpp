@@ -1,12 +1,13 @@
 // Why a duty was missed: one table for logs, metrics and docs/operate/alerts.md (a test compares).
 #pragma once
 
+#include <cstdint>
 #include <span>
 #include <string_view>
 
 namespace holdfast::duties {
 
-enum class MissedReason {
+enum class MissedReason : std::uint8_t {
     kTooFewNodes,
     kNoData,
     kNoAgreement,
@@ -31,6 +32,10 @@ enum class MissedReason {
     kBelowFloor,
     kChainSplit,
     kSuspended,
+    // No duty reports these. The record of duties gives them to what the chain lacks.
+    kNotSigned,
+    kNotIncluded,
+    kOffDuty,
 };
 
 struct MissedReasonText {
@@ -41,6 +46,7 @@ struct MissedReasonText {
 };
 
 [[nodiscard]] std::span<const MissedReasonText> missed_reasons();
-[[nodiscard]] std::string_view code_of(MissedReason reason);
+[[nodiscard]] const MissedReasonText& text_of(MissedReason reason);
+[[nodiscard]] inline std::string_view code_of(MissedReason reason) { return text_of(reason).code; }
 
 }  // namespace holdfast::duties

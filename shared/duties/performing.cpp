@@ -4,8 +4,8 @@
 #include <cmath>
 #include <utility>
 
-#include "shared/base/log.hpp"
 #include "shared/base/tick.hpp"
+#include "shared/duties/duty_log.hpp"
 
 namespace holdfast::duties {
 
@@ -148,13 +148,7 @@ void leave_to_the_one_before(DutyReport& report) {
 
 void finish_report(const DutyReport& report, const DutyObserver& observer) {
     if (report.due == 0) return;
-    if (report.only_decided && !report.taken_over) {
-        log_debug("{}", describe(report));
-    } else if (report.missed_count() == 0) {
-        log_info("{}", describe(report));
-    } else {
-        log_warn("{}", describe(report));
-    }
+    log_report(report);
     if (observer) observer(report);
 }
 

@@ -11,14 +11,18 @@ using enum MissedReason;
 constexpr std::array kOfAttestation{kTooFewNodes, kNoData,      kNoAgreement,         kNoQuorum,      kRefused,
                                     kLockedOut,   kFenced,      kNotAdoptable,        kSigningFailed, kPublishFailed,
                                     kTooLate,     kUnknownFork, kDisputedCheckpoints, kBelowFloor,    kChainSplit,
-                                    kSuspended};
-constexpr std::array kOfProposal{kNoRandao,      kNoBlock,       kNoQuorum, kRefused,     kAlreadyRecorded, kFenced,
-                                 kSigningFailed, kPublishFailed, kTooLate,  kUnknownFork, kBelowFloor,      kSuspended};
-constexpr std::array kOfEnvelope{kNoPayload, kSigningFailed, kPublishFailed};
-constexpr std::array kOfSyncMessage{kNoHead, kSigningFailed, kPublishFailed, kTooLate, kUnknownFork};
+                                    kSuspended,   kNotSigned,   kNotIncluded,         kOffDuty};
+constexpr std::array kOfProposal{kNoRandao,      kNoBlock,       kNoQuorum,    kRefused,     kAlreadyRecorded, kFenced,
+                                 kSigningFailed, kPublishFailed, kTooLate,     kUnknownFork, kBelowFloor,      kSuspended,
+                                 kTooFewNodes,   kNotSigned,     kNotIncluded, kOffDuty};
+constexpr std::array kOfEnvelope{kNoPayload,   kSigningFailed, kPublishFailed, kTooLate, kSuspended,
+                                 kTooFewNodes, kNotSigned,     kNotIncluded,   kOffDuty};
+constexpr std::array kOfSyncMessage{kNoHead,    kSigningFailed, kPublishFailed, kTooLate,     kUnknownFork,
+                                    kSuspended, kTooFewNodes,   kNotSigned,     kNotIncluded, kOffDuty};
 // Of aggregates and of contributions.
 constexpr std::array kOfSum{kNoVote, kNoAggregate, kSigningFailed, kPublishFailed, kTooLate, kUnknownFork};
-constexpr std::array kOfPayloadAttestation{kNoPayloadStatus, kSigningFailed, kPublishFailed, kTooLate, kUnknownFork};
+constexpr std::array kOfPayloadAttestation{kNoPayloadStatus, kSigningFailed, kPublishFailed, kTooLate,
+                                           kUnknownFork,     kSuspended,     kTooFewNodes,   kNotSigned};
 
 }  // namespace
 

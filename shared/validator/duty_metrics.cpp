@@ -121,19 +121,22 @@ DutyMetrics::DutyMetrics(Metrics& metrics)
 }
 
 Counter DutyMetrics::missed(DutyKind duty, MissedReason reason) {
-    return metrics_.counter("duty_missed_total", "Missed duties by duty type and reason",
+    return metrics_.counter("duty_missed_total", "Duties that the chain lacks, by type and reason; both instances count them",
                             {{"duty", std::string{to_string(duty)}}, {"reason", std::string{duties::code_of(reason)}}});
 }
 
 Counter DutyMetrics::errors(const std::string& type) {
-    return metrics_.counter("errors_total", "Slots in which duties were missed, by Vero's error types", {{"error_type", type}});
+    return metrics_.counter("errors_total", "Slots in which duties failed at this instance, by Vero's error types",
+                            {{"error_type", type}});
 }
 
-void DutyMetrics::add_missed(DutyKind duty, const std::map<MissedReason, duties::MissedDuties>& missed_duties) {
-    for (const auto& [reason, entry] : missed_duties) {
-        missed(duty, reason).add(static_cast<double>(entry.count));
-        errors(error_type(duty, reason)).add();
-    }
+void DutyMetrics::add_errors(DutyKind duty, const std::map<MissedReason, duties::MissedDuties>& missed_duties) {
+    for (const auto& [reason, entry] : missed_duties) errors(error_type(duty, reason)).add();
+}
+
+void DutyMetrics::on_outcome(const duties::DutyOutcome& outcome) {
+    if (outcome.result == duties::DutyResult::kMissed && outcome.reason)
+        missed(outcome.kind, *outcome.reason).add(static_cast<double>(outcome.count));
 }
 
 void DutyMetrics::on_report(const duties::SlotReport& report) {
@@ -141,7 +144,7 @@ void DutyMetrics::on_report(const duties::SlotReport& report) {
     if (report.only_decided) return;
     const OfDuty& duty = duties_.at(DutyKind::kAttestation);
     (report.adopted ? adopted_ : duty.published).add(static_cast<double>(report.attested));
-    add_missed(DutyKind::kAttestation, report.missed);
+    add_errors(DutyKind::kAttestation, report.missed);
     if (report.adopted || report.caught_up) return;
     if (report.started) duty.started.observe(metric_seconds(*report.started));
     if (report.posted) duty.submitted.observe(metric_seconds(*report.posted));
@@ -156,7 +159,7 @@ void DutyMetrics::on_duty(const duties::DutyReport& report) {
     if (report.only_decided) return;
     const OfDuty& duty = duties_.at(report.kind);
     duty.published.add(static_cast<double>(report.done));
-    add_missed(report.kind, report.missed);
+    add_errors(report.kind, report.missed);
     if (report.started) duty.started.observe(metric_seconds(*report.started));
     if (report.posted) duty.submitted.observe(metric_seconds(*report.posted));
 }
@@ -183,7 +186,7 @@ void DutyMetrics::on_inclusion(const InclusionReport& report) {
     add("vc_attestation_votes_total", kRight, {{"vote", "target"}, {"right", "false"}}, report.target_wrong);
     const char* kBlocks = "Published blocks by whether they are in the chain or orphaned";
     add("vc_included_blocks_total", kBlocks, {{"result", "in_chain"}}, report.blocks_in_chain);
-    add("vc_included_blocks_total", kBlocks, {{"result", "orphaned"}}, report.blocks_orphaned);
+    add("vc_included_blocks_total", kBlocks, {{"result", "orphaned"}}, report.blocks_missing);
 }
 
 void DutyMetrics::on_signed(const std::optional<signing::MessageKind>& kind, std::size_t count) {

@@ -9,9 +9,9 @@
 
 #include "shared/base/metrics.hpp"
 #include "shared/duties/attestation/slot_report.hpp"
-#include "shared/duties/duty_report.hpp"
+#include "shared/duties/duty_result.hpp"
 #include "shared/signing/message.hpp"
-#include "shared/validator/inclusion_book.hpp"
+#include "shared/validator/record/summaries.hpp"
 
 namespace holdfast::validator {
 
@@ -24,6 +24,7 @@ public:
 
     void on_report(const duties::SlotReport& report);
     void on_duty(const duties::DutyReport& report);
+    void on_outcome(const duties::DutyOutcome& outcome);
     void on_inclusion(const InclusionReport& report);
     // So many messages of the kind are signed; nothing: of those that need an approval.
     void on_signed(const std::optional<signing::MessageKind>& kind, std::size_t count);
@@ -43,7 +44,7 @@ private:
     Counter consensus_failures_;
     Histogram consensus_;
 
-    void add_missed(duties::DutyKind duty, const std::map<duties::MissedReason, duties::MissedDuties>& missed);
+    void add_errors(duties::DutyKind duty, const std::map<duties::MissedReason, duties::MissedDuties>& missed);
     [[nodiscard]] Counter missed(duties::DutyKind duty, duties::MissedReason reason);
     [[nodiscard]] Counter errors(const std::string& type);
 };

@@ -61,6 +61,7 @@ Task<void> Engine::run() {
     duties_->follow(background_);
     safety_->follow(background_, duties_->attester_duties().book());
     background_.spawn("recent heads", heads_->run());
+    recorder_->follow(background_);
     background_.spawn("approval preview", reports_->run());
     // How a middleware responds to an empty list is not known.
     if (!options_.proposers.behind_middleware) background_.spawn("publication probe", reports_->probe_publications());
@@ -72,6 +73,7 @@ Task<void> Engine::run() {
     co_await loop_slots();
     state_ = State::kDraining;
     co_await finish();
+    recorder_->close();
     quorum_.heartbeats().stop_heartbeats();
     if (split_) co_await split_->finish();
     background_.cancel();
@@ -139,7 +141,7 @@ void Engine::begin_slot(Slot slot) {
                                    gate_open_now() && !fenced() && clock_.steady_at(slots_->start_of(slot)) >= running_since_);
     watch_->begin_epoch(nodes_.spec().epoch_of(slot));
     count_votes(slot);
-    if (gate_open()) safety_->inclusion().window().on_suspended(slot, validators_.held_back());
+    recorder_->begin_slot(slot);
     for (EngineDuties::SlotTask& duty : duties_->tasks_of(slot)) {
         slot_tasks_.try_emplace(slot, executor_).first->second.spawn(std::move(duty.name), perform(std::move(duty.task)));
     }
@@ -235,6 +237,10 @@ std::vector<HealthCheck> Engine::checks() const {
     return all;
 }
 
+std::vector<duties::DutyOutcome> Engine::outcomes_of(ValidatorIndex validator) const {
+    return recorder_ ? recorder_->record().outcomes_of(validator) : std::vector<duties::DutyOutcome>{};
+}
+
 Upcoming Engine::upcoming() const { return duties_ ? duties_->upcoming() : Upcoming{}; }
 
 Task<Result<void>> Engine::start(SteadyTime deadline) {
@@ -290,7 +296,6 @@ duties::DutyParts Engine::parts() {
 
 void Engine::make_safety() {
     InclusionHooks inclusion;
-    inclusion.on_slot = hooks_.on_inclusion;
     inclusion.on_votes = hooks_.on_votes;
     EngineSafetyOptions options = options_.safety;
     quorum_.note_keys(validators_.keys(), clock_.steady());
@@ -334,6 +339,7 @@ void Engine::make_duties() {
     duties_->attestation().publisher().tell_of_published(
         [this](const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& duties) {
             safety_->on_published(data, duties);
+            recorder_->on_published(data, duties);
         });
     takeover_ = std::make_unique<Takeover>(
         clock_, nodes_, *slots_, duties_->attestation(), quorum_,
@@ -341,11 +347,17 @@ void Engine::make_duties() {
     heads_ = std::make_unique<RecentHeads>(clock_, nodes_, *slots_, [this](std::size_t node, const beacon::HeadEvent& head) {
         safety_->inclusion().on_head(node, head);
     });
+    recorder_ = std::make_unique<DutyRecorder>(
+        parts(),
+        DutyRecorder::Sources{validators_, *duties_, safety_->inclusion(), *heads_,
+                              options_.peers != nullptr || options_.proposers.behind_middleware, [this] { return gate_open(); },
+                              [this] { return split_ && split_->has_young_hold(); }},
+        RecordHooks{hooks_.on_outcome, hooks_.on_inclusion, hooks_.is_unreported}, options_.call_timeout);
     reports_ = std::make_unique<EngineReports>(
         parts(), quorum_,
         EngineChecks::Parts{clock_, nodes_, *slots_, quorum_, door_, validators_, *duties_, hooks_.clock_trouble},
-        EngineReports::Sources{*safety_, *heads_, *watch_, options_.peers, [this] { return gate_open(); }, hooks_.signers,
-                               hooks_.unsignable_keys});
+        EngineReports::Sources{*safety_, *heads_, *recorder_, *watch_, options_.peers, [this] { return gate_open(); },
+                               hooks_.signers, hooks_.unsignable_keys});
 }
 
 // At the end of each slot in which something has changed.
@@ -387,8 +399,7 @@ Task<Result<void>> Engine::take_over(SteadyTime deadline) {
     if (!begun && gate_.opening()) gate_.close();
     tell_protectors();
     HOLDFAST_CO_TRY(begun);
-    safety_->inclusion().judge_from(slots_->slot_at(clock_.now()));
-    safety_->inclusion().window().on_suspended(slots_->slot_at(clock_.now()), validators_.held_back());
+    recorder_->judge_from(slots_->slot_at(clock_.now()));
     co_await open_gate();
     if (gate_.closed()) co_return failure(ErrorCode::kCancelled, "ordered to stand down while going on duty");
     opening_.spawn("adoption", takeover_->publish());

@@ -68,9 +68,11 @@ struct EngineHooks {
     duties::OutcomeObserver on_outcome;
     // Every event of every node; of a head event how far into its slot it came.
     std::function<void(const beacon::NodeEventAt&, const std::optional<Duration>& into_slot)> on_event;
-    // What became of a slot's attestations and block.
+    // What became of the attestations and blocks that this instance has published, as their results become final.
     std::function<void(const InclusionReport&)> on_inclusion;
-    // How well all attesters of an epoch did; counted only if somebody wants to know. It costs a block a slot on standby, too.
+    // See RecordHooks.
+    std::function<bool(Slot)> is_unreported;
+    // How well all attesters of an epoch did; counted only if somebody wants to know.
     std::function<void(const EpochParticipation&)> on_votes;
     // The duty loop has turned: at least once a second. What feeds the watchdog.
     std::function<void()> on_turn;
@@ -136,6 +138,8 @@ public:
     // Raw, as they are now: for healthcheck::Checks.
     [[nodiscard]] std::vector<HealthCheck> checks() const;
     [[nodiscard]] Upcoming upcoming() const;
+    // From the record of duties, newest first, including pending ones.
+    [[nodiscard]] std::vector<duties::DutyOutcome> outcomes_of(ValidatorIndex validator) const;
     [[nodiscard]] const ValidatorSet& validators() const { return validators_; }
     // Whether the validator is active or in the sync committee.
     [[nodiscard]] bool has_duties(const PublicKey& key) const {
@@ -188,6 +192,7 @@ private:
     std::unique_ptr<EngineDuties> duties_;
     std::unique_ptr<Takeover> takeover_;
     std::unique_ptr<RecentHeads> heads_;
+    std::unique_ptr<DutyRecorder> recorder_;
     std::unique_ptr<EngineReports> reports_;
     SlotSequencer turns_;
     TaskGroup background_;

@@ -104,6 +104,7 @@ public:
     [[nodiscard]] const duties::AttestationDuty& attestation() const { return attestation_; }
     [[nodiscard]] const duties::AttesterDutiesService& attester_duties() const { return attester_duties_; }
     [[nodiscard]] const duties::SyncMembers& sync_members() const { return sync_duties_.members(); }
+    [[nodiscard]] const duties::PayloadDutiesService& payload_duties() const { return payload_duties_; }
     [[nodiscard]] const KnownHeads& heads() const { return heads_; }
     [[nodiscard]] duties::DisputeWatch& disputes() { return disputes_; }
     [[nodiscard]] const duties::DisputeWatch& disputes() const { return disputes_; }

@@ -32,6 +32,7 @@ public:
         nodes_.on_duty(report);
     }
     void on_event(const beacon::NodeEventAt& at, const std::optional<Duration>& into_slot) { nodes_.on_event(at, into_slot); }
+    void on_outcome(const duties::DutyOutcome& outcome) { duties_.on_outcome(outcome); }
     void on_inclusion(const InclusionReport& report) { duties_.on_inclusion(report); }
     void on_protector_latency(const std::string& member, Duration latency) { protectors_.on_latency(member, latency); }
     void on_signed(const std::optional<signing::MessageKind>& kind, std::size_t count) { duties_.on_signed(kind, count); }

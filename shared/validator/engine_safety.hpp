@@ -59,7 +59,6 @@ public:
     [[nodiscard]] const SlashingDetection& slashing() const { return slashing_; }
     [[nodiscard]] EvidenceWatch& evidence() { return evidence_; }
     [[nodiscard]] InclusionCheck& inclusion() { return inclusion_; }
-    [[nodiscard]] const std::optional<IncludedAttestation>& first_vote() const { return inclusion_.first_vote(); }
 
 private:
     beacon::BeaconNodes& nodes_;

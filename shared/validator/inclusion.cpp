@@ -5,7 +5,6 @@
 
 #include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
-#include "shared/base/text.hpp"
 #include "shared/base/tick.hpp"
 
 namespace holdfast::validator {
@@ -15,17 +14,10 @@ namespace {
 // A block that no node has (many don't keep the chain's first one) is asked for again after so many slots.
 constexpr std::uint64_t kNobodyHasIt = 8;
 
-std::string of(std::size_t count, std::size_t all) { return std::to_string(count) + " of " + std::to_string(all); }
-
 }  // namespace
 
 InclusionCheck::InclusionCheck(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, InclusionHooks hooks)
-    : clock_{clock},
-      nodes_{nodes},
-      slots_{slots},
-      hooks_{std::move(hooks)},
-      book_{nodes.spec().slots_per_epoch()},
-      window_{nodes.spec().slots_per_epoch()} {}
+    : clock_{clock}, nodes_{nodes}, slots_{slots}, hooks_{std::move(hooks)}, book_{nodes.spec().slots_per_epoch()} {}
 
 void InclusionCheck::expect(const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& duties) {
     book_.expect(data, duties);
@@ -52,21 +44,6 @@ void InclusionCheck::look_who_votes() {
     }
 }
 
-void InclusionCheck::look_for_first_vote() {
-    if (first_vote_) return;
-    first_vote_ = book_.first_in_chain();
-    if (!first_vote_) return;
-    log_info(
-        "The first attestation since startup is in the chain: slot {}, {}, included in the block "
-        "of slot {}",
-        first_vote_->slot.value, count_text(first_vote_->validators, "validator", "validators"), first_vote_->block_slot.value);
-}
-
-void InclusionCheck::judge_sync_messages() {
-    for (const auto& [slot, bits] : book_.sync_aggregates(slots_.slot_at(clock_.now())))
-        window_.sync().on_aggregate(slot, bits);
-}
-
 // Once a slot, when its own duties are done.
 Task<void> InclusionCheck::run() {
     const Duration slot_duration = nodes_.spec().slot_duration();
@@ -74,11 +51,8 @@ Task<void> InclusionCheck::run() {
         const Slot slot = slots_.slot_at(clock_.now());
         co_await sleep_until(clock_, at_slot_tick(clock_, slots_.start_of(slot) + slot_duration * 3 / 4, slot_duration));
         co_await fetch_missing();
-        judge_sync_messages();
-        window_.update(book_.latest(window_.since()), slots_.slot_at(clock_.now()));
         look_who_votes();
-        look_for_first_vote();
-        settle(slots_.slot_at(clock_.now()));
+        book_.forget(slots_.slot_at(clock_.now()));
         count_votes(slots_.slot_at(clock_.now()));
         fetched_.notify_all();
         co_await sleep_until_at_most(clock_, slots_.start_of(slot + 1), slot_duration / 4);
@@ -105,58 +79,12 @@ Task<void> InclusionCheck::fetch_missing() {
     }
 }
 
-void InclusionCheck::settle(Slot now) {
-    for (const InclusionReport& report : book_.settle(now)) {
-        const auto sum = epochs_.try_emplace(report.epoch).first;
-        sum->second.epoch = report.epoch;
-        sum->second.slot = nodes_.spec().first_slot(report.epoch);
-        sum->second.add(report);
-        if (report.blocks_orphaned > 0) {
-            log_warn("Slot {}: our block was published but is not in the chain{}", report.slot.value,
-                     report.orphaned_by.suffix("; "));
-        }
-        if (report.payloads_skipped > 0) {
-            log_warn("Slot {}: our block is in the chain, but the next block skipped its payload, so its fees are lost{}",
-                     report.slot.value, report.orphaned_by.suffix("; "));
-        }
-        if (hooks_.on_slot) hooks_.on_slot(report);
-    }
-    close_epochs(now);
-}
-
 // A few at most: what was left out while this machine slept comes later.
 void InclusionCheck::count_votes(Slot now) {
     for (int slots = 0; slots < 3; ++slots) {
         const std::optional<EpochParticipation> epoch = book_.count_votes(now);
         if (epoch && hooks_.on_votes) hooks_.on_votes(*epoch);
     }
-}
-
-void InclusionCheck::close_epochs(Slot now) {
-    while (!epochs_.empty() && book_.settled(nodes_.spec().first_slot(epochs_.begin()->first + 1) - 1, now)) {
-        last_epoch_ = epochs_.begin()->second;
-        epochs_.erase(epochs_.begin());
-        log_info("Inclusion: {}", describe(*last_epoch_));
-        if (hooks_.on_epoch) hooks_.on_epoch(*last_epoch_);
-    }
-}
-
-std::string describe(const InclusionReport& report) {
-    const std::size_t included = report.included_count();
-    const auto next = report.included.find(1);
-    const std::size_t in_next_slot = next == report.included.end() ? 0 : next->second;
-    std::string text = "epoch " + to_string(report.epoch) + ": " + of(included, report.published) +
-                       " attestations are in the chain, " + std::to_string(in_next_slot) +
-                       " of them in the next slot; head correct " +
-                       of(report.head_right, report.head_right + report.head_wrong) + ", target correct " +
-                       of(report.target_right, report.target_right + report.target_wrong);
-    if (report.missed > 0) text += "; " + std::to_string(report.missed) + " were not included within an epoch";
-    if (report.unknown > 0) text += "; the inclusion of " + std::to_string(report.unknown) + " is unknown";
-    const std::size_t blocks = report.blocks_in_chain + report.blocks_orphaned;
-    if (blocks > 0) text += "; " + of(report.blocks_in_chain, blocks) + " blocks are in the chain";
-    if (report.payloads_skipped > 0) text += ", " + std::to_string(report.payloads_skipped) + " without their payload";
-    text += report.missed_by.suffix("; not included: ");
-    return text;
 }
 
 }  // namespace holdfast::validator

@@ -1,4 +1,4 @@
-// Follows what becomes of our attestations and blocks on the chain (inclusion_book.hpp). Blocks are fetched late in the slot,
+// Follows the chain's blocks (inclusion_book.hpp). Blocks are fetched late in the slot,
 // one at a time, each once: nothing that is urgent waits for them.
 #pragma once
 
@@ -15,9 +15,7 @@
 namespace holdfast::validator {
 
 struct InclusionHooks {
-    std::function<void(const InclusionReport&)> on_slot{};      // each slot with an attestation or a block of ours
     std::function<void(const EpochParticipation&)> on_votes{};  // of each epoch that was to be counted: tally()
-    std::function<void(const InclusionReport&)> on_epoch{};     // the sum of its slots; `slot` is its first. Logged, too
 };
 
 class InclusionCheck {
@@ -28,15 +26,7 @@ public:
     // Attestations, all with this data, that a node has accepted.
     void expect(const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& duties);
     // A block of ours that a node has accepted.
-    void expect_block(Slot slot, const Root& root, const duties::ValidatorNames& proposer) {
-        book_.expect_block(slot, root, proposer);
-    }
-    void on_failed_proposal(Slot slot) { book_.on_failed_proposal(slot); }
-    // Sync committee messages that we have published, or failed to.
-    void expect_sync_messages(Slot slot, const std::vector<beacon::SyncDuty>& members) {
-        book_.expect_sync_messages(slot);
-        window_.sync().expect(slot, members);
-    }
+    void expect_block(Slot slot, const Root& root) { book_.expect_block(slot, root); }
     // Who votes at all, by the same blocks: as InclusionBook has it.
     void watch(Epoch epoch, std::vector<beacon::AttesterDuty> duties);
     [[nodiscard]] std::optional<InclusionBook::Presence> presence(Epoch epoch) const;
@@ -61,14 +51,9 @@ public:
     // For ever; ends by cancellation.
     Task<void> run();
 
-    // Judges the attestations of `slot` and later ones only: this instance has gone on duty.
-    void judge_from(Slot slot) { window_ = OutcomeWindow{nodes_.spec().slots_per_epoch(), slot}; }
-    [[nodiscard]] OutcomeWindow& window() { return window_; }
-
-    // The first since the start.
-    [[nodiscard]] const std::optional<IncludedAttestation>& first_vote() const { return first_vote_; }
-    // Of the last epoch that is over; nothing before.
-    [[nodiscard]] const std::optional<InclusionReport>& last_epoch() const { return last_epoch_; }
+    // For the record of duties: as InclusionBook has it.
+    void need_from(std::optional<Slot> slot) { book_.need_from(slot); }
+    [[nodiscard]] const InclusionBook& book() const { return book_; }
 
 private:
     Clock& clock_;
@@ -76,27 +61,16 @@ private:
     const ethereum::SlotClock& slots_;
     InclusionHooks hooks_;
     InclusionBook book_;
-    OutcomeWindow window_;
     Notifier fetched_;
     // Of each epoch that is watched. Looked for when the slot's block has been fetched: at other moments the head is one that
     // isn't here yet.
     std::map<Epoch, std::optional<InclusionBook::Presence>> presences_;
-    std::map<Epoch, InclusionReport> epochs_;
-    std::optional<InclusionReport> last_epoch_;
-    std::optional<IncludedAttestation> first_vote_;
     std::optional<Root> nobody_has_;  // the last block that all nodes said they don't have
     Slot ask_again_{};                // for that one
 
     Task<void> fetch_missing();
-    void judge_sync_messages();
     void look_who_votes();
-    void look_for_first_vote();
-    void settle(Slot now);
     void count_votes(Slot now);
-    void close_epochs(Slot now);
 };
-
-// "epoch 5: 990 of 1000 attestations included (980 in the next slot), 6 missed, 4 unknown; head right 985, target right 990"
-[[nodiscard]] std::string describe(const InclusionReport& report);
 
 }  // namespace holdfast::validator

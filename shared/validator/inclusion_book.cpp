@@ -39,43 +39,18 @@ std::vector<std::uint8_t> copy(schema::View bytes) { return {bytes.begin(), byte
 
 }  // namespace
 
-std::size_t InclusionReport::included_count() const {
-    std::size_t count = 0;
-    for (const auto& [distance, attestations] : included) count += attestations;
-    return count;
-}
-
-void InclusionReport::add(const InclusionReport& other) {
-    published += other.published;
-    for (const auto& [distance, attestations] : other.included) included[distance] += attestations;
-    missed += other.missed;
-    missed_by.add(other.missed_by);
-    unknown += other.unknown;
-    head_right += other.head_right;
-    head_wrong += other.head_wrong;
-    target_right += other.target_right;
-    target_wrong += other.target_wrong;
-    blocks_in_chain += other.blocks_in_chain;
-    blocks_orphaned += other.blocks_orphaned;
-    payloads_skipped += other.payloads_skipped;
-}
-
 InclusionBook::InclusionBook(std::uint64_t slots_per_epoch, std::uint64_t settle_slots)
     : slots_per_epoch_{slots_per_epoch}, settle_slots_{settle_slots} {}
 
 void InclusionBook::expect(const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& duties) {
     if (duties.empty()) return;
     Open& open = open_[data.slot];
-    Vote vote{data, {}, {}};
+    const std::size_t before = open.validators.size();
+    for (const beacon::AttesterDuty& duty : duties) open.validators.insert(duty.validator_index);
+    if (open.validators.size() == before) return;
+    learn_own_sizes(duties);
     const ethereum::ssz::Bytes encoded = ethereum::ssz::serialize(data);
-    vote.encoded.assign(encoded.begin(), encoded.end());
-    for (const beacon::AttesterDuty& duty : duties) {
-        if (open.validators.insert(duty.validator_index).second) vote.duties.push_back(duty);
-    }
-    if (vote.duties.empty()) return;
-    learn_own_sizes(vote.duties);
-    open.votes.push_back(std::move(vote));
-    open.judged_at.reset();
+    open.votes.emplace_back(encoded.begin(), encoded.end());
 }
 
 void InclusionBook::learn_own_sizes(const std::vector<beacon::AttesterDuty>& duties) {
@@ -91,14 +66,13 @@ std::optional<Slot> InclusionBook::first_needed() const {
     const auto need = [&first](Slot slot) { first = first ? std::min(*first, slot) : slot; };
     if (!open_.empty()) need(first_slot_of(open_.begin()->first));
     if (!watched_.empty()) need(Slot{watched_.begin()->first.value * slots_per_epoch_});
-    if (!sync_slots_.empty()) need(*sync_slots_.begin() + 1);
+    if (need_from_) need(first_slot_of(*need_from_));
     if (examine_from_) need(*examine_from_);
     if (!tallies_.empty()) need(first_slot_of(tallies_.begin()->second.next));
     return first;
 }
 
-void InclusionBook::expect_block(Slot slot, const Root& root, const duties::ValidatorNames& proposer) {
-    open_[slot].proposer = proposer;
+void InclusionBook::expect_block(Slot slot, const Root& root) {
     open_[slot].block = root;
     open_[slot].block_was_head = std::ranges::any_of(heads_, [&root](const auto& entry) { return entry.second.root == root; });
 }
@@ -192,19 +166,6 @@ void InclusionBook::on_block(const Root& root, const beacon::ChainBlock& block) 
     blocks_.insert_or_assign(root, std::move(known));
 }
 
-std::map<Slot, std::vector<std::uint8_t>> InclusionBook::sync_aggregates(Slot now) {
-    // Older blocks come from nodes that have just caught up, and would show a loss that is already over.
-    constexpr std::uint64_t kAgeMax = 3;
-    std::erase_if(sync_slots_, [now](Slot slot) { return slot + kAgeMax < now || slot > now; });
-    std::map<Slot, std::vector<std::uint8_t>> aggregates;
-    for (const Slot slot : sync_slots_) {
-        const Branch chain = branch(slot + 1);
-        if (!chain.blocks.empty() && chain.blocks.back()->slot == slot + 1)
-            aggregates.emplace(slot, chain.blocks.back()->sync_bits);
-    }
-    return aggregates;
-}
-
 // A head that has not passed the slot shows nothing about it: the nodes may be stuck.
 bool InclusionBook::settled(Slot slot, Slot now) const {
     constexpr std::uint64_t kStuckEpochsMax = 4;
@@ -213,78 +174,18 @@ bool InclusionBook::settled(Slot slot, Slot now) const {
     return head() == nullptr || head()->slot > slot || now > over + kStuckEpochsMax * slots_per_epoch_;
 }
 
-std::vector<InclusionReport> InclusionBook::settle(Slot now) {
-    std::vector<InclusionReport> reports;
-    while (!open_.empty() && settled(open_.begin()->first, now)) {
-        const auto first = open_.begin();
-        const Slot slot = first->first;
-        learn_sizes(branch(slot), epoch_of(slot));
-        reports.push_back(report(slot, first->second));
-        open_.erase(first);
-    }
-    forget(now);
-    return reports;
+void InclusionBook::learn_sizes(const Branch& branch, Epoch epoch) {
+    const auto sizes = sizes_.find(epoch);
+    if (sizes != sizes_.end()) learn_sizes(branch, epoch, sizes->second);
 }
 
 // Every aggregate says how many members its committees have.
-void InclusionBook::learn_sizes(const Branch& branch, Epoch epoch) {
-    const auto sizes = sizes_.find(epoch);
-    if (sizes == sizes_.end()) return;
+void InclusionBook::learn_sizes(const Branch& branch, Epoch epoch, CommitteeSizes& sizes) const {
     for (const Block* block : branch.blocks) {
         for (const Carried& carried : block->attestations) {
             if (epoch_of(carried.slot) != epoch) continue;
-            sizes->second.learn(carried.slot.value % slots_per_epoch_, carried.committees, carried.members);
+            sizes.learn(carried.slot.value % slots_per_epoch_, carried.committees, carried.members);
         }
-    }
-}
-
-InclusionReport InclusionBook::report(Slot slot, const Open& open) const {
-    InclusionReport report;
-    report.slot = slot;
-    report.epoch = epoch_of(slot);
-    const Branch chain = branch(first_slot_of(slot));
-    for (const Vote& vote : open.votes) count(report, vote, chain);
-    if (open.block && chain.reaches(slot) && chain.blocks.front()->slot >= slot)
-        ++(chain.at(slot) == open.block ? report.blocks_in_chain : report.blocks_orphaned);
-    if (open.block && chain.is_full(*open.block) == false && blocks_.at(*open.block).self_built) ++report.payloads_skipped;
-    if (report.blocks_orphaned + report.payloads_skipped > 0) report.orphaned_by = open.proposer;
-    return report;
-}
-
-void InclusionBook::count(InclusionReport& report, const Vote& vote, const Branch& branch) const {
-    const std::optional<Root> head = branch.at(vote.data.slot);
-    const std::optional<Root> target = branch.at(first_slot_of(vote.data.slot));
-    // From Gloas on the index gives the payload status of a head from an earlier slot, and is part of the head vote.
-    const std::optional<bool> full =
-        head && head == branch.at(vote.data.slot - std::min<std::uint64_t>(vote.data.slot.value, 1)) ? branch.is_full(*head)
-                                                                                                     : std::nullopt;
-    const bool right_head = head == vote.data.beacon_block_root && full != (vote.data.index.value == 0);
-    // Where it may be, from the newest block back.
-    std::vector<std::pair<const Block*, const Carried*>> of_vote;
-    for (const Block* block : branch.blocks) {
-        if (block->slot <= vote.data.slot || block->slot > vote.data.slot + slots_per_epoch_) continue;
-        for (const Carried& carried : block->attestations) {
-            if (carried.slot == vote.data.slot && carried.data == vote.encoded) of_vote.emplace_back(block, &carried);
-        }
-    }
-    for (const beacon::AttesterDuty& duty : vote.duties) {
-        ++report.published;
-        std::optional<std::uint64_t> distance;
-        bool uncertain = !branch.reaches(vote.data.slot) || branch.blocks.front()->slot <= vote.data.slot;
-        for (const auto& [block, carried] : of_vote) {
-            const Answer answer = carries(*carried, duty);
-            // The last one found is the first one that has it.
-            if (answer == Answer::kYes) distance = block->slot - vote.data.slot;
-            uncertain = uncertain || answer == Answer::kUnknown;
-        }
-        if (!distance) {
-            ++(uncertain ? report.unknown : report.missed);
-            if (!uncertain) report.missed_by.add(duty.validator_index);
-            continue;
-        }
-        ++report.included[*distance];
-        if (head) ++(right_head ? report.head_right : report.head_wrong);
-        if (target) ++(*target == vote.data.target.root ? report.target_right : report.target_wrong);
     }
 }
 
@@ -304,83 +205,9 @@ InclusionBook::Answer InclusionBook::carries(const Carried& carried, const beaco
     return *bits.begin() ? Answer::kYes : Answer::kNo;
 }
 
-std::size_t InclusionBook::count_in(const Block& block, Slot slot, const Open& open) const {
-    std::set<ValidatorIndex> found;
-    for (const Vote& vote : open.votes) {
-        for (const Carried& carried : block.attestations) {
-            if (carried.slot != slot || carried.data != vote.encoded) continue;
-            for (const beacon::AttesterDuty& duty : vote.duties) {
-                if (carries(carried, duty) == Answer::kYes) found.insert(duty.validator_index);
-            }
-        }
-    }
-    return found.size();
-}
-
-std::optional<IncludedAttestation> InclusionBook::first_in_chain() {
-    for (const auto& [slot, open] : open_) {
-        const Branch chain = branch(slot);
-        learn_sizes(chain, epoch_of(slot));
-        for (std::size_t i = chain.blocks.size(); i-- > 0;) {
-            const std::size_t validators = count_in(*chain.blocks[i], slot, open);
-            if (validators > 0) return IncludedAttestation{slot, validators, chain.blocks[i]->slot, chain.roots[i]};
-        }
-    }
-    return std::nullopt;
-}
-
-bool InclusionBook::has_news(Slot slot, const Open& open, const Branch& chain) {
-    for (std::size_t i = 0; i < chain.blocks.size(); ++i) {
-        if (chain.roots[i] == open.judged_at) return false;
-        const std::vector<Carried>& attestations = chain.blocks[i]->attestations;
-        if (std::ranges::find(attestations, slot, &Carried::slot) != attestations.end()) return true;
-    }
-    return true;
-}
-
-std::vector<SlotInclusion> InclusionBook::latest(Slot since) {
-    // An attestation for a block that we saw in the chain and that has left it says nothing about this instance.
-    const auto reorged_out = [this](const Vote& vote) {
-        const auto block = blocks_.find(vote.data.beacon_block_root);
-        if (block == blocks_.end()) return false;
-        // The blocks that would tell may not have been fetched.
-        return branch(block->second.slot).at(block->second.slot).value_or(block->first) != block->first;
-    };
-    std::vector<SlotInclusion> slots;
-    for (auto entry = open_.rbegin(); entry != open_.rend() && entry->first >= since; ++entry) {
-        const Slot slot = entry->first;
-        const Branch chain = branch(slot);
-        if (!has_news(slot, entry->second, chain)) continue;
-        const auto later = std::ranges::count_if(chain.blocks, [slot](const Block* block) { return block->slot > slot; });
-        const std::optional<Root>& own = entry->second.block;
-        const bool never_seen = own && !entry->second.block_was_head && chain.at(slot).value_or(*own) != *own;
-        const bool block_lost = never_seen || entry->second.proposal_failed;
-        if (later == 0 || entry->second.votes.empty()) {
-            if (own || block_lost) slots.push_back({slot, 0, 0, 0, block_lost});
-            continue;
-        }
-        learn_sizes(chain, epoch_of(slot));
-        InclusionReport found;
-        const Branch since_target = branch(first_slot_of(slot));
-        for (const Vote& vote : entry->second.votes) count(found, vote, since_target);
-        // A wrong target is penalised like a miss. In an epoch's first slot, a late block gives the whole network one.
-        const std::size_t included = found.included_count() - (slot == first_slot_of(slot) ? 0 : found.target_wrong);
-        const bool reorged = std::ranges::any_of(entry->second.votes, reorged_out);
-        if (included == 0 && (found.unknown > 0 || reorged)) continue;
-        const std::size_t published = reorged ? included : found.published - found.unknown;
-        slots.push_back({slot, published, static_cast<std::size_t>(later), included, block_lost});
-        count_all_validators(slots.back(), since_target);
-        // The network's votes are compared by block only, so a wrong payload status must not count for ours.
-        const auto other_block = [&](const Vote& vote) { return since_target.at(slot) != vote.data.beacon_block_root; };
-        if (std::ranges::any_of(entry->second.votes, other_block))
-            slots.back().wrong_head = std::min(included, found.head_wrong);
-        entry->second.judged_at = later >= 2 && found.unknown == 0 ? std::optional{chain.roots.front()} : std::nullopt;
-    }
-    return slots;
-}
-
 // What nobody will ask for any more, and what no chain has.
 void InclusionBook::forget(Slot now) {
+    while (!open_.empty() && settled(open_.begin()->first, now)) open_.erase(open_.begin());
     if (examine_from_ > now + 1) examine_from_ = now;  // the clock was set back
     const Slot first = std::min(first_slot_of(now), first_needed().value_or(now));
     const Slot oldest{first.value - std::min(first.value, slots_per_epoch_)};
@@ -476,9 +303,7 @@ Sightings InclusionBook::take_sightings(const Sought& sought) {
 void InclusionBook::add_sightings(const Carried& carried, const Root& block, const std::vector<beacon::AttesterDuty>& duties,
                                   Sightings& sightings) {
     const auto open = open_.find(carried.slot);
-    const bool our_data = open != open_.end() && std::ranges::any_of(open->second.votes, [&carried](const Vote& vote) {
-                              return vote.encoded == carried.data;
-                          });
+    const bool our_data = open != open_.end() && std::ranges::count(open->second.votes, carried.data) > 0;
     bool learned = false;
     for (const beacon::AttesterDuty& duty : duties) {
         if (our_data && open->second.validators.contains(duty.validator_index)) continue;
@@ -495,6 +320,7 @@ void InclusionBook::add_sightings(const Carried& carried, const Root& block, con
 namespace {
 
 // Offsets in, and size of, an SSZ-encoded AttestationData.
+constexpr std::size_t kIndexAt = 8;
 constexpr std::size_t kHeadAt = 16;
 constexpr std::size_t kTargetRootAt = 96;
 constexpr std::size_t kDataSize = 128;
@@ -560,7 +386,7 @@ std::vector<InclusionBook::Member> InclusionBook::members_of(Slot slot, const Br
     std::vector<Member> members(starts.back());
     // Oldest block first: the first inclusion determines the distance.
     for (auto block = chain.blocks.rbegin(); block != chain.blocks.rend(); ++block) {
-        if ((*block)->slot <= slot || (*block)->slot > slot + slots_per_epoch_) continue;
+        if ((*block)->slot <= slot || epoch_of((*block)->slot) > epoch_of(slot) + 1) continue;
         const std::uint64_t distance = (*block)->slot - slot;
         for (const Carried& carried : (*block)->attestations) {
             if (carried.slot != slot) continue;
@@ -583,20 +409,19 @@ std::vector<InclusionBook::Member> InclusionBook::members_of(Slot slot, const Br
 }
 
 // A committee size that is wrong by one hardly changes the result, so the sizes need not be certain.
-void InclusionBook::count_all_validators(SlotInclusion& slot, const Branch& chain) const {
-    const auto sizes = sizes_.find(epoch_of(slot.slot));
-    if (sizes == sizes_.end()) return;
+void InclusionBook::count_all_validators(Slot slot, const Branch& chain, const CommitteeSizes& sizes,
+                                         AttestationEvidence& evidence) const {
     std::vector<std::uint64_t> starts{0};
-    for (std::uint64_t index = 0; index < sizes->second.committees_at_slot(); ++index) {
-        starts.push_back(starts.back() + sizes->second.estimate(slot.slot.value % slots_per_epoch_, index));
+    for (std::uint64_t index = 0; index < sizes.committees_at_slot(); ++index) {
+        starts.push_back(starts.back() + sizes.estimate(slot.value % slots_per_epoch_, index));
     }
-    const bool any_target = slot.slot == first_slot_of(slot.slot);
-    const std::vector<Member> members = members_of(slot.slot, chain, starts);
-    slot.all_due = members.size();
+    const bool any_target = slot == first_slot_of(slot);
+    const std::vector<Member> members = members_of(slot, chain, starts);
+    evidence.all = {members.size(), 0, 0};
     for (const Member& member : members) {
         if (member.distance == 0 || (!any_target && (member.flags & kTarget) == 0)) continue;
-        ++slot.all_included;
-        if ((member.flags & kOtherHeadBlock) != 0) ++slot.all_wrong_head;
+        ++evidence.all.included;
+        if ((member.flags & kOtherHeadBlock) != 0) ++evidence.all.wrong_head;
     }
 }
 
@@ -622,6 +447,112 @@ void InclusionBook::count_slot(Slot slot, Tally& tally) {
         if (duty.slot != slot || duty.committee_index.value >= committees.size()) continue;
         const std::uint64_t member = starts[duty.committee_index.value] + duty.validator_committee_index;
         if (member < members.size()) add_member(tally.sum.ours, members[member].distance, members[member].flags);
+    }
+}
+
+// Finds the results of our duties, for the record of duties.
+
+bool InclusionBook::was_never_seen(Slot slot) const {
+    const auto open = open_.find(slot);
+    if (open == open_.end() || open->second.block_was_head) return false;
+    const std::optional<Root>& own = open->second.block;
+    return own && branch(slot).at(slot).value_or(*own) != *own;
+}
+
+std::optional<ChainSlot> InclusionBook::at(Slot slot) const {
+    const Branch chain = branch(slot);
+    if (!chain.reaches(slot) || chain.blocks.front()->slot < slot) return std::nullopt;
+    ChainSlot found{.head = chain.blocks.front()->slot, .later_blocks = chain.blocks.size() - 1};
+    const Block& block = *chain.blocks.back();
+    if (block.slot != slot) return found;
+    found.proposer = block.proposer;
+    found.root = chain.roots.back();
+    found.self_built = block.self_built;
+    found.has_payload = chain.is_full(found.root);
+    found.sync_bits = block.sync_bits;
+    return found;
+}
+
+bool InclusionBook::has_news(Slot slot, const Branch& chain, const std::optional<Root>& since) {
+    for (std::size_t i = 0; i < chain.blocks.size(); ++i) {
+        if (chain.roots[i] == since) return false;
+        const std::vector<Carried>& attestations = chain.blocks[i]->attestations;
+        if (std::ranges::find(attestations, slot, &Carried::slot) != attestations.end()) return true;
+    }
+    return true;
+}
+
+// The blocks that would tell may not have been fetched.
+bool InclusionBook::is_reorged_out(const Root& block) const {
+    const auto found = blocks_.find(block);
+    return found != blocks_.end() && branch(found->second.slot).at(found->second.slot).value_or(block) != block;
+}
+
+void InclusionBook::find_attestations(Slot slot, std::span<Attester> attesters,
+                                      std::span<const ethereum::AttestationData> published_data, CommitteeSizes& sizes,
+                                      AttestationEvidence& evidence) const {
+    const Branch chain = branch(first_slot_of(slot));
+    if (!chain.reaches(slot + 1)) return;
+    evidence.head = chain.blocks.front()->slot;
+    evidence.later_blocks = static_cast<std::size_t>(
+        std::ranges::count_if(chain.blocks, [slot](const Block* block) { return block->slot > slot; }));
+    if (!has_news(slot, chain, evidence.complete_at)) return;
+    ++evidence.version;
+    for (Attester& attester : attesters) attester.chain = {};
+    learn_sizes(chain, epoch_of(slot), sizes);
+    // Oldest block first: the first inclusion determines the distance.
+    for (auto block = chain.blocks.rbegin(); block != chain.blocks.rend(); ++block) {
+        if ((*block)->slot <= slot || epoch_of((*block)->slot) > epoch_of(slot) + 1) continue;
+        for (const Carried& carried : (*block)->attestations) {
+            if (carried.slot != slot) continue;
+            const bool is_our_data = std::ranges::any_of(published_data, [&carried](const ethereum::AttestationData& data) {
+                return std::ranges::equal(ethereum::ssz::serialize(data), carried.data);
+            });
+            mark_attesters(carried, (*block)->slot - slot, chain, sizes, is_our_data, attesters);
+        }
+    }
+    count_all_validators(slot, chain, sizes, evidence);
+    evidence.knows_head = chain.at(slot).has_value();
+    evidence.knows_target = chain.at(first_slot_of(slot)).has_value();
+    evidence.reorged = std::ranges::any_of(
+        published_data, [this](const ethereum::AttestationData& data) { return is_reorged_out(data.beacon_block_root); });
+    // Later blocks reveal more about the committee sizes.
+    const bool certain = std::ranges::none_of(attesters, [](const Attester& one) { return one.chain.uncertain; });
+    evidence.complete_at =
+        evidence.later_blocks >= kBlocksToJudge && certain ? std::optional{chain.roots.front()} : std::nullopt;
+}
+
+void InclusionBook::mark_attesters(const Carried& carried, std::uint64_t distance, const Branch& chain,
+                                   const CommitteeSizes& sizes, bool is_our_data, std::span<Attester> attesters) const {
+    const Slot slot = carried.slot;
+    const std::optional<Root> head = chain.at(slot);
+    const std::optional<Root> target = chain.at(first_slot_of(slot));
+    // From Gloas on the index gives the payload status of a head from an earlier slot, and is part of the head vote.
+    const bool is_earlier_head = head && slot.value > 0 && head == chain.at(slot - 1);
+    const std::optional<bool> full = is_earlier_head ? chain.is_full(*head) : std::nullopt;
+    AttesterOnChain found;
+    found.distance = static_cast<std::uint8_t>(std::min<std::uint64_t>(distance, UINT8_MAX));
+    found.wrong_head_block = head && !has_root_at(carried.data, kHeadAt, *head);
+    found.wrong_payload_status = full && carried.data.size() == kDataSize && *full == (carried.data[kIndexAt] == 0);
+    found.wrong_target = target && !has_root_at(carried.data, kTargetRootAt, *target);
+    // By committee: the offsets at which its members may begin.
+    std::vector<std::optional<std::set<std::uint64_t>>> starts(UINT8_MAX + 1);
+    std::vector<std::optional<std::size_t>> places(UINT8_MAX + 1);
+    for (std::size_t i = 0; i < carried.committees.size() && carried.committees[i] < places.size(); ++i)
+        places[carried.committees[i]] = i;
+    for (Attester& attester : attesters) {
+        const std::optional<std::size_t> place = places[attester.committee];
+        if (!place || attester.chain.distance > 0 || (attester.published && !is_our_data)) continue;
+        std::optional<std::set<std::uint64_t>>& possible = starts[attester.committee];
+        if (!possible) possible = sizes.possible_sums(slot.value % slots_per_epoch_, {carried.committees.data(), *place});
+        // The position need not be certain if the bit is the same at every possible one.
+        const auto set_bits = static_cast<std::size_t>(
+            std::ranges::count_if(*possible, [&](std::uint64_t start) { return carried.has(start + attester.position); }));
+        if (set_bits > 0 && set_bits == possible->size()) {
+            attester.chain = found;
+        } else if (set_bits > 0 || possible->empty()) {
+            attester.chain.uncertain = true;
+        }
     }
 }
 

@@ -1,64 +1,45 @@
-// What became of our attestations and blocks, as the chain's blocks tell it: each is looked for in the blocks of the branch
-// that the chain has when its time is over. Pure.
+// The chain's recent blocks, and what they show: the results of our duties for the record of duties, messages of our validators
+// for doppelganger detection, and the participation of all validators. Pure.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "shared/beacon/messages/attesting_types.hpp"
 #include "shared/beacon/messages/blocks_types.hpp"
-#include "shared/duties/validator_names.hpp"
 #include "shared/validator/committee_sizes.hpp"
-#include "shared/validator/reports/included_attestation.hpp"
-#include "shared/validator/reports/outcome_window.hpp"
+#include "shared/validator/record/chain_evidence.hpp"
 #include "shared/validator/reports/participation.hpp"
 #include "shared/validator/safety/sighting.hpp"
 
 namespace holdfast::validator {
 
-// Of one slot's duties, or the sum of an epoch's.
-struct InclusionReport {
-    Slot slot;
-    Epoch epoch;
-    std::size_t published{0};                         // attestations of ours that a node had accepted
-    std::map<std::uint64_t, std::size_t> included{};  // by distance in slots, 1 at best
-    std::size_t missed{0};                            // not within an epoch
-    std::size_t unknown{0};                           // blocks could not be had, or sizes of committees aren't known
-    // Of those included, as far as the chain of that time is known.
-    std::size_t head_right{0};
-    std::size_t head_wrong{0};
-    std::size_t target_right{0};
-    std::size_t target_wrong{0};
-    std::size_t blocks_in_chain{0};  // of ours
-    std::size_t blocks_orphaned{0};
-    std::size_t payloads_skipped{0};       // from Gloas on: our block is in the chain, but without its self-built payload
-    duties::ValidatorNames missed_by{};    // whose attestations count in `missed`
-    duties::ValidatorNames orphaned_by{};  // the proposer of the orphaned block; not in sums
-
-    [[nodiscard]] std::size_t included_count() const;
-    void add(const InclusionReport& other);
-};
-
 class InclusionBook {
 public:
-    // Attestations are waited for an epoch long; their slot is reported `settle_slots` later.
+    // A slot is settled an epoch and `settle_slots` after it.
     explicit InclusionBook(std::uint64_t slots_per_epoch, std::uint64_t settle_slots = 2);
 
     // Published attestations of one slot. May come in several calls; each validator counts once.
     void expect(const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& duties);
     // A published block of ours.
-    void expect_block(Slot slot, const Root& root, const duties::ValidatorNames& proposer = {});
-    // No node gave or accepted our block of that slot.
-    void on_failed_proposal(Slot slot) { open_[slot].proposal_failed = true; }
-    // We had sync committee messages in that slot, so the next slot's block is needed.
-    void expect_sync_messages(Slot slot) { sync_slots_.insert(slot); }
-    // For each of the latest such slots, the sync committee bits of the chain's block in the next slot, if there is one.
-    [[nodiscard]] std::map<Slot, std::vector<std::uint8_t>> sync_aggregates(Slot now);
+    void expect_block(Slot slot, const Root& root);
+    // Our published block of that slot is not in the chain, and no node has had it as its head.
+    [[nodiscard]] bool was_never_seen(Slot slot) const;
+
+    // The record of duties needs the blocks from the epoch of that slot on.
+    void need_from(std::optional<Slot> slot) { need_from_ = slot; }
+    // Nothing if the head is older, or blocks are missing.
+    [[nodiscard]] std::optional<ChainSlot> at(Slot slot) const;
+    // Sets what the blocks show of `attesters`, which are ours of that slot, and teaches `sizes` of their epoch. One that has
+    // `published` counts only with data from `published_data`. Changes nothing if blocks are missing.
+    void find_attestations(Slot slot, std::span<Attester> attesters, std::span<const ethereum::AttestationData> published_data,
+                           CommitteeSizes& sizes, AttestationEvidence& evidence) const;
 
     // Validators of which it is to be found out whether they vote at all: their duties of one epoch. Its blocks are needed from
     // then on, and those after it in which its last votes may be; until end_watch().
@@ -92,15 +73,8 @@ public:
     [[nodiscard]] std::optional<Root> missing_block() const;
     void on_block(const Root& root, const beacon::ChainBlock& block);
 
-    // The first of our open votes that a block of the chain has, as far as its blocks are here.
-    [[nodiscard]] std::optional<IncludedAttestation> first_in_chain();
-
-    // What the chain shows so far of the open slots from `since` on, newest first. Attestations without a later block
-    // are left out, and so are slots of which the blocks since the last call have nothing new.
-    [[nodiscard]] std::vector<SlotInclusion> latest(Slot since);
-
-    // Slots whose time is over, oldest first.
-    [[nodiscard]] std::vector<InclusionReport> settle(Slot now);
+    // Drops what is settled, and the blocks that nobody needs any more.
+    void forget(Slot now);
     [[nodiscard]] bool settled(Slot slot, Slot now) const;
     [[nodiscard]] std::size_t blocks() const { return blocks_.size(); }
 
@@ -127,19 +101,12 @@ private:
         Root parent_payload{};
         bool self_built{false};
     };
-    struct Vote {
-        ethereum::AttestationData data;
-        std::vector<std::uint8_t> encoded;
-        std::vector<beacon::AttesterDuty> duties;
-    };
+    // What we have published for a slot.
     struct Open {
-        std::vector<Vote> votes;
+        std::vector<std::vector<std::uint8_t>> votes;  // encoded
         std::set<ValidatorIndex> validators;
         std::optional<Root> block;
-        duties::ValidatorNames proposer;
         bool block_was_head{false};  // of any node
-        bool proposal_failed{false};
-        std::optional<Root> judged_at;  // the head when latest() last reported it with two later blocks
     };
     struct Tally {
         std::vector<beacon::AttesterDuty> duties;
@@ -171,7 +138,7 @@ private:
     std::uint64_t slots_per_epoch_;
     std::uint64_t settle_slots_;
     std::map<Slot, Open> open_;
-    std::set<Slot> sync_slots_;
+    std::optional<Slot> need_from_;
     std::map<Epoch, std::vector<beacon::AttesterDuty>> watched_;
     std::map<Epoch, Tally> tallies_;
     std::optional<Epoch> last_tally_;
@@ -193,18 +160,17 @@ private:
     // `starts`: each committee's offset among the slot's members, then their number.
     [[nodiscard]] std::vector<Member> members_of(Slot slot, const Branch& chain,
                                                  const std::vector<std::uint64_t>& starts) const;
-    void count_all_validators(SlotInclusion& slot, const Branch& chain) const;
-    [[nodiscard]] static bool has_news(Slot slot, const Open& open, const Branch& chain);
+    void count_all_validators(Slot slot, const Branch& chain, const CommitteeSizes& sizes, AttestationEvidence& evidence) const;
+    [[nodiscard]] static bool has_news(Slot slot, const Branch& chain, const std::optional<Root>& since);
+    [[nodiscard]] bool is_reorged_out(const Root& block) const;
+    void mark_attesters(const Carried& carried, std::uint64_t distance, const Branch& chain, const CommitteeSizes& sizes,
+                        bool is_our_data, std::span<Attester> attesters) const;
     void learn_own_sizes(const std::vector<beacon::AttesterDuty>& duties);
     [[nodiscard]] const Head* head() const;
     [[nodiscard]] Branch branch(Slot down_to) const;
-    [[nodiscard]] InclusionReport report(Slot slot, const Open& open) const;
     void learn_sizes(const Branch& branch, Epoch epoch);
-    void count(InclusionReport& report, const Vote& vote, const Branch& branch) const;
+    void learn_sizes(const Branch& branch, Epoch epoch, CommitteeSizes& sizes) const;
     [[nodiscard]] Answer carries(const Carried& carried, const beacon::AttesterDuty& duty) const;
-    // How many of our votes of that slot are in the block.
-    [[nodiscard]] std::size_t count_in(const Block& block, Slot slot, const Open& open) const;
-    void forget(Slot now);
 };
 
 }  // namespace holdfast::validator

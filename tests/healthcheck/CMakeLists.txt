@@ -1,6 +1,6 @@
 holdfast_test(healthcheck_test
     SOURCES check_logger_test.cpp check_test.cpp coordinator_test.cpp document_test.cpp drain_test.cpp drift_test.cpp
-        endpoint_test.cpp failover_docs_test.cpp poller_test.cpp restart_advice_test.cpp sight_test.cpp slot_history_test.cpp
+        endpoint_test.cpp failover_docs_test.cpp poller_test.cpp restart_advice_test.cpp sight_test.cpp
         status_test.cpp times_test.cpp pair_outcome_test.cpp pair/either_role_test.cpp pair/poll_exchange_test.cpp
         problems/problem_list_test.cpp page/verdict_test.cpp page/status_page_test.cpp
     LINKS healthcheck primary secondary

@@ -1,4 +1,4 @@
-// Seeded chains with mainnet's timing, in virtual time. The primary's inclusion book, outcome window and checks read encoded
+// Seeded chains with mainnet's timing, in virtual time. The primary's record of duties, outcome window and checks read encoded
 // blocks, and the secondary's coordinator and rules decide whether duty moves.
 #include <map>
 #include <random>
@@ -30,6 +30,9 @@ public:
     std::uint64_t lost_of_20{0};
     std::uint64_t due{0};
     std::uint64_t reorgs{0};
+    // Ours of the last slot.
+    std::vector<beacon::AttesterDuty> duties;
+    ethereum::AttestationData vote;
 
     void run_slot(Slot slot, validator::InclusionBook& book) {
         if (slot.value % kEpochSlots == 0) shuffle_ = {random_() | 1U, random_()};
@@ -43,7 +46,7 @@ public:
         reorgs += orphaned ? 1 : 0;
         if (slot.value % kEpochSlots == 0) target_ = head_;
         const Root& our_head = late && chance(500) ? parent : root;
-        attest(slot, our_head, late ? parent : root, root, book);
+        attest(slot, our_head, late ? parent : root, root);
     }
 
 private:
@@ -80,9 +83,9 @@ private:
         return {slot, {}, head, {}, {Epoch{slot.value / kEpochSlots}, slot.value % kEpochSlots == 0 ? head : target_}};
     }
 
-    void attest(Slot slot, const Root& our_head, const Root& even_head, const Root& odd_head, validator::InclusionBook& book) {
+    void attest(Slot slot, const Root& our_head, const Root& even_head, const Root& odd_head) {
         std::map<std::pair<Root, std::uint64_t>, std::vector<std::uint64_t>> voters;  // by head and delay
-        std::vector<beacon::AttesterDuty> duties;
+        duties.clear();
         for (std::uint64_t member = 0; member < kSlotMembers; ++member) {
             const std::uint64_t place = slot.value % kEpochSlots * kSlotMembers + member;
             const std::uint64_t index = (place * shuffle_.first + shuffle_.second) % kNetworkSize;
@@ -101,7 +104,7 @@ private:
             const bool dropped = due * lost_of_20 / 20 != (due - 1) * lost_of_20 / 20;
             if (!dropped && !chance(1)) voters[{our_head, chance(20) ? 2 + random_() % 2 : 1}].push_back(member);
         }
-        book.expect(data_for(slot, our_head), duties);
+        vote = data_for(slot, our_head);
         for (const auto& [key, members] : voters) {
             pool_.push_back({{data_for(slot, key.first), {0, 1}, kSlotMembers, members}, slot + key.second});
         }
@@ -122,8 +125,20 @@ public:
 
     void run_slot() {
         chain.run_slot(slot, book_);
-        window.update(book_.latest(window.since()), slot);
-        static_cast<void>(book_.settle(slot));
+        validator::DueInSlot due;
+        for (const beacon::AttesterDuty& duty : chain.duties) {
+            due.attesters.push_back(validator::Attester{duty.validator_index,
+                                                        static_cast<std::uint16_t>(duty.validator_committee_index),
+                                                        static_cast<std::uint8_t>(duty.committee_index.value)});
+        }
+        record_.begin_slot(slot, true);
+        record_.learn_committees(chain.duties);
+        record_.add_due(slot, std::move(due));
+        record_.on_published(chain.vote, chain.duties);
+        static_cast<void>(record_.update(book_, {slot, true}));
+        window.update(record_.figures(window.since()), slot);
+        book_.need_from(record_.first_open());
+        book_.forget(slot);
         for (int poll = 0; poll < 4; ++poll) {
             now_ = {now_.steady + std::chrono::seconds{3}, now_.wall + std::chrono::seconds{3}};
             checks.sample(outcomes_.all({slot, true, slot}, window), now_.wall);
@@ -143,7 +158,8 @@ public:
 
 private:
     validator::InclusionBook book_{kEpochSlots};
-    validator::OutcomeChecks outcomes_{kEpochSlots};
+    validator::DutyRecord record_{kEpochSlots};
+    validator::OutcomeChecks outcomes_{record_};
     Moment now_{SteadyTime{std::chrono::hours{1}}, WallTime{}};
     HealthyStandby standby_;
     Role rules_{secondary::kTraits, {}};

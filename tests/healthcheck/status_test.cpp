@@ -257,23 +257,20 @@ TEST(Status, Restart) {
     EXPECT_EQ(restart["idle_ms"].asDouble(), 20'500.0);
 }
 
-TEST(Status, LastEpoch_EachSlotOnce) {
+TEST(Status, LastEpochCountsTheSlotsOnDuty) {
     StatusDocument status = some_status();
-    SlotReport decided = report(112, 14, 10, 0);
-    decided.only_decided = true;
-    SlotReport standby = report(113, 14, 10, 0);
-    standby.only_decided = true;
-    SlotReport adopted = report(112, 14, 4, 4);
-    adopted.adopted = true;
-    // This epoch's; one missed; caught up and adopted of one slot; on standby; the epoch before.
-    status.recent = {full_report(), report(115, 14, 10, 9), report(112, 14, 10, 6), adopted, decided,
-                     standby,       report(111, 13, 5, 5)};
+    const MissedInSlot missed{duties::DutyKind::kAttestation, MissedReason::kNoQuorum, 1};
+    const SlotOutcome standby{.slot = Slot{113}, .epoch = Epoch{14}, .due = 10, .attested = 10};
+    status.slots = {{.slot = Slot{120}, .epoch = Epoch{15}, .due = 5, .attested = 5, .performed = true},
+                    {.slot = Slot{115}, .epoch = Epoch{14}, .due = 10, .attested = 9, .performed = true, .missed = {missed}},
+                    standby,
+                    {.slot = Slot{112}, .epoch = Epoch{14}, .due = 10, .attested = 10, .performed = true}};
     const Json::Value last = tree(status)["last_epoch"];
     EXPECT_EQ(last["epoch"].asString(), "14");
     EXPECT_EQ(last["due"].asUInt(), 20U);
     EXPECT_EQ(last["attested"].asUInt(), 19U);
     EXPECT_EQ(last["missed"].asUInt(), 1U);
-    status.recent = {standby};
+    status.slots = {standby};
     EXPECT_TRUE(tree(status)["last_epoch"].isNull());
 }
 

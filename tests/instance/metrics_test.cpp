@@ -79,6 +79,11 @@ protected:
         go_to(20, 0s);
         feed_duties();
         engine_metrics.on_event({0, {}, beacon::HeadEvent{Slot{5}, {}, {}, {}, false}}, 300ms);
+        engine_metrics.on_outcome({.slot = Slot{18},
+                                   .kind = DutyKind::kProposal,
+                                   .result = duties::DutyResult::kMissed,
+                                   .reason = duties::MissedReason::kPublishFailed,
+                                   .count = 1});
         validator::InclusionReport inclusion;
         inclusion.included = {{1, 5}, {9, 1}};
         engine_metrics.on_inclusion(inclusion);

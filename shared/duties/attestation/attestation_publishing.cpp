@@ -7,6 +7,7 @@
 #include "shared/base/counted.hpp"
 #include "shared/base/log.hpp"
 #include "shared/beacon/attesting_encode.hpp"
+#include "shared/duties/duty_log.hpp"
 #include "shared/ethereum/signing_root.hpp"
 
 namespace holdfast::duties {
@@ -271,6 +272,7 @@ Task<void> AttestationPublisher::book_taken(SlotReport& report, Offered& offered
     offered.duties = std::move(rest);
     if (taken.empty()) co_return;
     report.attested += taken.size();
+    for (const AttesterDuty& duty : taken) report.published.add(duty.validator_index);
     if (!report.posted)
         report.posted =
             parts_.clock.now() - (parts_.clock.steady() - *offered.offer->first()) - parts_.slots.start_of(report.slot);
@@ -281,6 +283,7 @@ Task<void> AttestationPublisher::book_taken(SlotReport& report, Offered& offered
 Task<void> AttestationPublisher::offer_on(SlotReport report, Offered offered) {
     report.due = offered.duties.size();
     report.attested = 0;
+    report.published = {};
     report.waiting = 0;
     report.missed.clear();
     report.posted.reset();
@@ -312,13 +315,7 @@ AttestationPublisher::Pending AttestationPublisher::pending_at(Slot slot) const 
 
 void AttestationPublisher::finish(const SlotReport& report) {
     if (report.due == 0) return;
-    if (report.only_decided) {
-        log_debug("{}", describe(report));
-    } else if (report.missed_count() + report.waiting == 0) {
-        log_info("{}", describe(report));
-    } else {
-        log_warn("{}", describe(report));
-    }
+    log_report(report);
     if (observer_) observer_(report);
 }
 

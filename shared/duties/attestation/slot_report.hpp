@@ -11,8 +11,9 @@
 namespace holdfast::duties {
 
 struct SlotReport : BasicReport {
-    std::size_t attested{0};  // signed, and accepted by a node
-    bool adopted{false};      // what the instance before us had recorded, published once more
+    std::size_t attested{0};   // signed, and accepted by a node
+    ValidatorNames published;  // their validators
+    bool adopted{false};       // what the instance before us had recorded, published once more
     // Decided while the gate was closed, performed after it was opened.
     bool caught_up{false};
     // Signed, and no node has taken them yet: they are offered on, and reported as caught up or missed later.

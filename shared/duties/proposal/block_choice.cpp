@@ -151,6 +151,10 @@ std::optional<Address> fee_recipient_of(const ProducedBlock& block) { return pay
 
 Wei value_of(const ProducedBlock& block) { return add(without_builder(block), builder_payment(block)); }
 
+Wei execution_value_of(const ProducedBlock& block) {
+    return is_from_builder(block) ? builder_payment(block) : block.payload_value;
+}
+
 BlockVerdict judge_block(const ProducedBlock& block, const BlockExpectation& expected) {
     std::string wrong = wrong_in_block(block, expected);
     if (wrong.empty() && is_gloas(block) && block.with_contents) wrong = wrong_in_envelope(block);

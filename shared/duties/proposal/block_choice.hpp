@@ -66,6 +66,8 @@ struct BlockVerdict {
 [[nodiscard]] std::optional<Address> fee_recipient_of(const beacon::ProducedBlock& block);
 // What the proposer earns, with a builder's payment as it is.
 [[nodiscard]] beacon::Wei value_of(const beacon::ProducedBlock& block);
+// What the fee recipient gets; 0 if the node has not said.
+[[nodiscard]] beacon::Wei execution_value_of(const beacon::ProducedBlock& block);
 
 class BlockChoice {
 public:

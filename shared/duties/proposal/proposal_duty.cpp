@@ -125,6 +125,10 @@ Task<void> ProposalDuty::perform(Slot slot) {
         }
     }
     if (work->report.done + work->report.missed_count() == 0) leave_to_others(work->report, 1);
+    if (work->report.done > 0 && work->best) {
+        const beacon::Wei value = execution_value_of(work->best->block);
+        work->report.payment = {value > 0 ? std::optional{value} : std::nullopt, fee_recipient_of(work->best->block)};
+    }
     finish_report(work->report, observer_);
     co_await work->payload.join();
     discard(options_.workers, std::move(work->blobs));

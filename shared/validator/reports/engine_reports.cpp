@@ -40,33 +40,22 @@ EngineReports::EngineReports(const duties::DutyParts& duty_parts, protection::Qu
 void EngineReports::on_report(const duties::SlotReport& report) {
     if (!report.adopted && !report.only_decided) last_report_ = report;
     checks_.on_report(report);
-    outcomes_.on_report(report);
     // Without beacon nodes or protectors, duties in progress fail in many ways.
     const auto explains = [this](Check id) {
         return std::ranges::any_of(checks(), [id](const HealthCheck& check) {
             return !check.ok && (check.id == id || check.id == Check::kBeaconNodes || check.id == Check::kProtectors);
         });
     };
-    sources_.safety.inclusion().window().on_report(report, explains);
+    sources_.recorder.on_report(report, explains);
     remember(report);
 }
 
 void EngineReports::on_duty_report(const duties::DutyReport& report) {
-    if (report.block) sources_.safety.inclusion().expect_block(report.slot, *report.block, report.validators);
+    if (report.block) sources_.safety.inclusion().expect_block(report.slot, *report.block);
     if (report.block) sources_.heads.on_own_block(*report.block);
-    if (outcomes_.on_duty_report(report)) sources_.safety.inclusion().on_failed_proposal(report.slot);
-    if (report.kind == duties::DutyKind::kSyncMessage) on_sync_messages(report);
+    sources_.recorder.on_report(report);
     recent_duties_.push_front(report);
     if (recent_duties_.size() > kRecentMax) recent_duties_.pop_back();
-}
-
-// Other checks account for messages that were not even tried.
-void EngineReports::on_sync_messages(const duties::DutyReport& report) {
-    const bool tried = report.done > 0 || report.missed.contains(duties::MissedReason::kPublishFailed) ||
-                       report.missed.contains(duties::MissedReason::kSigningFailed);
-    const auto& members = parts_.duties.sync_members().at(parts_.nodes.spec().epoch_of(report.slot + 1));
-    // The numbers differ in a slot in which a member is suspended or released.
-    if (tried && members.size() == report.due) sources_.safety.inclusion().expect_sync_messages(report.slot, members);
 }
 
 std::vector<PublicKey> EngineReports::unsignable_keys() const {
@@ -79,7 +68,10 @@ void EngineReports::remember(const duties::SlotReport& report) {
         return report.caught_up && old.only_decided && old.slot == report.slot;
     });
     const auto place = std::ranges::find_if(recent_, [&report](const auto& old) { return old.slot <= report.slot; });
-    recent_.insert(place, report);
+    // The record has the validators, and the status copies these reports.
+    duties::SlotReport& kept = *recent_.insert(place, report);
+    kept.published = {};
+    for (auto& [reason, missed] : kept.missed) missed.validators = {};
     if (recent_.size() > kRecentMax) recent_.pop_back();
 }
 
@@ -120,7 +112,7 @@ std::vector<HealthCheck> EngineReports::checks() const {
     };
     if (std::ranges::any_of(all, shows_node_fault)) last_node_fault_ = slot;
     const OutcomeChecks::Now now{slot, sources_.on_duty(), sources_.heads.head_slot(), preview_.expected(), last_node_fault_};
-    std::ranges::move(outcomes_.all(now, sources_.safety.inclusion().window()), std::back_inserter(all));
+    std::ranges::move(outcomes_.all(now, sources_.recorder.window()), std::back_inserter(all));
     if (!now.on_duty) last_slot_off_duty_ = slot;
     HealthCheck& proposals = *std::ranges::find(all, Check::kProposals, &HealthCheck::id);
     if (std::optional<HealthCheck> refusal = check_refused_block(); refusal && (proposals.ok || !now.on_duty))
@@ -170,15 +162,15 @@ Progress EngineReports::progress() const {
         refused && refused->slot == slot && parts_.duties.proposal().due_at(slot) && sources_.peers == nullptr;
     progress.execution_suspected = checks_.needs_node_with(beacon::ExecutionFault::kSuspected);
     if (!sources_.on_duty()) return progress;
-    const OutcomeWindow& window = sources_.safety.inclusion().window();
+    const OutcomeWindow& window = sources_.recorder.window();
     progress.included = window.confirmed();
-    const bool sees_chain =
-        parts_.nodes.fit_count() > 0 && !OutcomeChecks::head_is_old({slot, true, sources_.heads.head_slot()});
-    if (sees_chain && (parts_.validators.active().empty() || parts_.duties.attester_duties().book().knows(current_epoch()))) {
+    const bool knows_duties =
+        parts_.validators.active().empty() || parts_.duties.attester_duties().book().knows(current_epoch());
+    if (sources_.recorder.sees_chain() && knows_duties) {
         progress.outcome = window.figure();
         // Exited validators have no attestations, but may still be in a sync committee.
-        if (!progress.outcome && parts_.validators.active().empty() && window.sync().counts().due > 0)
-            progress.outcome = Outcome{.sync = window.sync().counts()};
+        if (!progress.outcome && parts_.validators.active().empty() && window.sync_counts().due > 0)
+            progress.outcome = Outcome{.sync = window.sync_counts()};
     }
     return progress;
 }
@@ -187,7 +179,7 @@ void EngineReports::on_clock_set_back(Slot now) {
     const auto in_future = [now](const auto& report) { return report.slot > now; };
     std::erase_if(recent_, in_future);
     std::erase_if(recent_duties_, in_future);
-    outcomes_ = OutcomeChecks{parts_.nodes.spec().slots_per_epoch()};
+    outcomes_.on_clock_set_back();
 }
 
 bool EngineReports::lacks_signers() const {

@@ -7,6 +7,7 @@
 #include "shared/duties/proposal/preparation_problem.hpp"
 #include "shared/validator/engine_checks.hpp"
 #include "shared/validator/recent_heads.hpp"
+#include "shared/validator/record/duty_recorder.hpp"
 #include "shared/validator/reports/duty_keys.hpp"
 #include "shared/validator/reports/outcome_checks.hpp"
 #include "shared/validator/reports/preview_watch.hpp"
@@ -21,6 +22,7 @@ public:
     struct Sources {
         EngineSafety& safety;
         RecentHeads& heads;
+        DutyRecorder& recorder;
         const ValidatorWatch& watch;
         const AgreementPeers* peers;  // null if this instance decides alone
         std::function<bool()> on_duty;
@@ -45,7 +47,9 @@ public:
     [[nodiscard]] bool lacks_signers() const;
     [[nodiscard]] const RecentHeads& heads() const { return sources_.heads; }
     [[nodiscard]] ExpectedRefusals expected_refusals() const { return preview_.expected(); }
-    // Of the last slots with duties, newest first, at most 64.
+    [[nodiscard]] const DutyRecord& record() const { return sources_.recorder.record(); }
+    [[nodiscard]] const RecordFindings& findings() const { return sources_.recorder.findings(); }
+    // This instance's attempts in the last slots with duties, with their timing: newest first, at most 64.
     [[nodiscard]] const std::deque<duties::SlotReport>& recent() const { return recent_; }
     // Of all other duties.
     [[nodiscard]] const std::deque<duties::DutyReport>& recent_duties() const { return recent_duties_; }
@@ -62,7 +66,7 @@ private:
     EngineChecks::Parts parts_;
     Sources sources_;
     EngineChecks checks_{parts_};
-    OutcomeChecks outcomes_{parts_.nodes.spec().slots_per_epoch()};
+    OutcomeChecks outcomes_{sources_.recorder.record()};
     PreviewWatch preview_;
     PublicationProbe probe_;
     mutable DutyKeys duty_keys_{parts_.validators};  // progress() updates its seats
@@ -72,7 +76,6 @@ private:
     std::deque<duties::SlotReport> recent_;
     std::deque<duties::DutyReport> recent_duties_;
 
-    void on_sync_messages(const duties::DutyReport& report);
     [[nodiscard]] std::vector<PublicKey> unsignable_keys() const;
     void remember(const duties::SlotReport& report);
     [[nodiscard]] std::optional<HealthCheck> check_refused_block() const;

@@ -35,10 +35,9 @@ struct Outcome {
     Slot last_slot{};
     std::size_t due{0};       // for all active validators, also the suspended ones
     std::size_t included{0};  // with the correct target, except in an epoch's first slot
-    // By reason; the counts add up to due - included. The reasons are those of duty_missed_total, "not_included" and
-    // "suspended".
+    // By the code of the reason; the counts add up to due - included.
     std::map<std::string, std::size_t> missed{};
-    // Of all other validators, in the slots in which we published. 0 if there are none.
+    // Of all other validators, in the same slots. 0 if there are none.
     std::size_t network_due{0};
     std::size_t network_included{0};
     // Clearly more is being lost than the network loses, apart from suspended validators and routine waits.
@@ -47,6 +46,8 @@ struct Outcome {
     std::size_t wrong_head{0};
     // All other members are about attestations only.
     SyncCounts sync{};
+    // Slots in the range whose duties or results are not all known. `due` lacks those attestations.
+    std::size_t unknown_slots{0};
 
     // "12 of 32 attestations of slots 10 to 17 are on the chain (network: 99 %); missed: 20 not_included"
     [[nodiscard]] std::string text() const {
@@ -58,6 +59,8 @@ struct Outcome {
             all.append(separator).append(std::to_string(count)).append(" ").append(reason);
             separator = ", ";
         }
+        if (unknown_slots > 0)
+            all += "; unknown for " + std::to_string(unknown_slots) + (unknown_slots == 1 ? " slot" : " slots");
         if (wrong_head > 0) all += "; " + std::to_string(wrong_head) + " with a wrong head vote";
         if (sync.included < sync.due) all += "; " + sync.text();
         return all;

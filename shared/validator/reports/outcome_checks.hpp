@@ -1,14 +1,14 @@
-// Health checks based on the outcome of duties rather than on the state of a dependency. No I/O.
+// Health checks based on the record of duties rather than on the state of a dependency. No I/O.
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "shared/duties/attestation/slot_report.hpp"
-#include "shared/duties/duty_report.hpp"
 #include "shared/validator/health.hpp"
+#include "shared/validator/record/duty_record.hpp"
 #include "shared/validator/reports/outcome_window.hpp"
 
 namespace holdfast::validator {
@@ -35,13 +35,12 @@ public:
         std::optional<Slot> last_node_fault{};
     };
 
-    explicit OutcomeChecks(std::uint64_t slots_per_epoch) : slots_per_epoch_{slots_per_epoch} {}
+    // `record` must outlive the object.
+    explicit OutcomeChecks(const DutyRecord& record) : record_{record} {}
 
     [[nodiscard]] static bool head_is_old(const Now& now);
 
-    void on_report(const duties::SlotReport& report);
-    // True for a proposal that was missed because no beacon node produced or accepted the block.
-    bool on_duty_report(const duties::DutyReport& report);
+    void on_clock_set_back() { lost_on_duty_.reset(); }
     [[nodiscard]] std::vector<HealthCheck> all(const Now& now, const OutcomeWindow& window) const;
 
 private:
@@ -50,28 +49,16 @@ private:
         std::string text;
     };
 
-    struct Failures {
-        std::size_t count{0};  // in a row
-        Miss last;
-        bool by_signer{false};
-    };
-
-    std::uint64_t slots_per_epoch_;
-    std::optional<Miss> refused_;
-    std::optional<Miss> locked_out_;
+    const DutyRecord& record_;
     mutable std::optional<Miss> lost_on_duty_;  // as all() last saw it
-    std::optional<Miss> lost_;
-    bool lost_repeatedly_{false};
-    Failures failed_blocks_;
-    Failures failed_payloads_;
-    std::size_t failed_sync_slots_{0};  // in a row
-    Miss last_failed_sync_slot_;
 
-    void on_sync_messages(const duties::DutyReport& report);
+    [[nodiscard]] Epoch epoch_of(Slot slot) const { return Epoch{slot.value / record_.slots_per_epoch()}; }
+    // The latest failure of attestations for one of these reasons, in epoch `last` or the one before.
+    [[nodiscard]] std::optional<Miss> latest_failure(std::initializer_list<duties::MissedReason> reasons, Epoch last) const;
     [[nodiscard]] HealthCheck check_sync_committee(const Now& now) const;
     [[nodiscard]] HealthCheck check_proposals(const Now& now) const;
     [[nodiscard]] HealthCheck check_missed(const Now& now, const OutcomeWindow& window) const;
-    [[nodiscard]] HealthCheck check_miss(Check id, const std::optional<Miss>& miss, const Now& now) const;
+    [[nodiscard]] static HealthCheck check_miss(Check id, const std::optional<Miss>& miss, const Now& now);
 };
 
 }  // namespace holdfast::validator

@@ -3,16 +3,16 @@
 #include <algorithm>
 #include <cmath>
 #include <numeric>
+#include <vector>
 
 #include "shared/base/text.hpp"
 #include "shared/validator/clock/slot_sequencer.hpp"
+#include "shared/validator/reports/sync_outcome.hpp"
 
 namespace holdfast::validator {
 
 namespace {
 
-// One block may leave out a late aggregate.
-constexpr std::size_t kBlocksToJudge = 2;
 // One slot may be spoilt by a late block or a reorg.
 constexpr std::size_t kLossySlotsMin = 2;
 // A healthy node imports some blocks late, and all of that slot's head votes are then wrong. So many slots with only wrong head
@@ -58,6 +58,106 @@ struct Losses {
     [[nodiscard]] double excess() const { return misses + kWrongHeadWeight * wrong_heads - explained(); }
 };
 
+// The published attestations that are included, or that two blocks have left out.
+std::size_t judged_in(const SlotFigures& slot) {
+    return slot.later_blocks >= kBlocksToJudge || slot.included == slot.published ? slot.published : 0;
+}
+
+std::size_t not_included_in(const SlotFigures& slot) { return judged_in(slot) == 0 ? 0 : slot.published - slot.included; }
+std::size_t others_due(const SlotFigures& slot) { return minus(slot.all.due, slot.due); }
+std::size_t others_included(const SlotFigures& slot) { return std::min(others_due(slot), minus(slot.all.included, slot.done)); }
+
+// Whether the blocks have enough of the others' attestations for the absence of ours to be evidence.
+bool network_is_included(const SlotFigures& slot) {
+    return static_cast<double>(others_included(slot)) >= kNetworkIncludedMin * static_cast<double>(others_due(slot));
+}
+
+std::size_t own_wrong_heads(const SlotFigures& slot) {
+    return judged_in(slot) > 0 && network_wrong_heads(slot) ? std::min(slot.included, slot.wrong_head) : 0;
+}
+
+// These two are what we would have had at the network's rates.
+double expected_misses_in(const SlotFigures& slot) {
+    if (others_due(slot) == 0) return 0;
+    return static_cast<double>(judged_in(slot) * (others_due(slot) - others_included(slot))) /
+           static_cast<double>(others_due(slot));
+}
+
+double expected_wrong_heads_in(const SlotFigures& slot) {
+    return judged_in(slot) == 0 ? 0 : static_cast<double>(slot.included) * network_wrong_heads(slot).value_or(0);
+}
+
+struct LostShare {
+    bool excessive{false};
+    bool continues{false};
+    Slot last{};
+};
+
+// A loss is over when the good slots since are more than twice as many as ever lay between two lossy ones. So an outage ends
+// with the first good slot, and the loss of every fourth attestation does not seem to end three times in four. Up to two
+// other lossy slots before or after an outage do not make it a recurring loss.
+LostShare lost_share(std::span<const SlotFigures> slots, std::size_t SlotFigures::*unpublished) {
+    LostShare share;
+    double due = 0;
+    Losses all;
+    std::size_t evidence = 0;  // in slots with wrong head votes
+    std::size_t good_slots = 0;
+    std::size_t longest_gap = 0;
+    std::vector<std::size_t> runs;  // the lengths of the runs of lossy slots
+    bool lost_after_publishing = false;
+    for (const SlotFigures& entry : slots) {
+        const auto due_here = static_cast<double>(judged_in(entry) + entry.done_by_others + entry.*unpublished);
+        const Losses here{static_cast<double>(not_included_in(entry) + entry.*unpublished),
+                          static_cast<double>(own_wrong_heads(entry)), expected_misses_in(entry),
+                          expected_wrong_heads_in(entry)};
+        due += due_here;
+        all.add(here);
+        const bool pending = judged_in(entry) == 0 && entry.accepted > 0;
+        const double all_here = due_here + (pending ? static_cast<double>(entry.accepted) : 0);
+        if (pending) due += all_here - due_here;
+        if (here.excess() > 0 && here.excess() >= kExcessShareMin * all_here) {
+            if (evidence > 0) longest_gap = std::max(longest_gap, good_slots);
+            evidence += here.misses > 0 ? kWrongHeadSlotsPerMiss : 1;
+            if (runs.empty() || good_slots > 0) runs.push_back(0);
+            ++runs.back();
+            good_slots = 0;
+            lost_after_publishing = not_included_in(entry) + own_wrong_heads(entry) > 0;
+            share.last = entry.slot;
+        } else if (pending ? !lost_after_publishing : due_here > 0) {
+            ++good_slots;
+        }
+    }
+    const double excess = all.excess();
+    share.excessive = evidence >= kLossySlotsMin * kWrongHeadSlotsPerMiss && excess >= kExcessShareMin * due &&
+                      excess >= kExcessMin + 2 * std::sqrt(all.explained());
+    const std::size_t outage = runs.empty() ? 0 : std::ranges::max(runs);
+    const bool one_outage = outage > kStraySlotsMax && std::reduce(runs.begin(), runs.end()) - outage <= kStraySlotsMax;
+    share.continues = one_outage ? runs.back() == outage && good_slots == 0 : good_slots <= 2 * longest_gap;
+    return share;
+}
+
+// A slot counts once none of its attestations is pending, so that the figure has all that were due in its range.
+std::optional<Outcome> sum_results(std::span<const SlotFigures> slots) {
+    Outcome sum;
+    std::size_t unknown_slots = 0;
+    for (const SlotFigures& slot : slots) {
+        const bool counts = slot.pending == 0 && slot.due > slot.unknown;
+        if ((counts || sum.due > 0) && (slot.pending + slot.unknown > 0 || !slot.duties_known)) ++unknown_slots;
+        if (!counts) continue;
+        if (sum.due == 0) sum.first_slot = slot.slot;
+        sum.last_slot = slot.slot;
+        sum.unknown_slots = unknown_slots;
+        sum.due += slot.due - slot.unknown;
+        sum.included += slot.done;
+        for (const auto& [reason, count] : slot.missed) sum.missed[std::string{duties::code_of(reason)}] += count;
+        if (slot.later_blocks < kBlocksToJudge && slot.done == 0) continue;
+        if (network_wrong_heads(slot)) sum.wrong_head += slot.wrong_head;
+        sum.network_due += others_due(slot);
+        sum.network_included += others_included(slot);
+    }
+    return sum.due == 0 ? std::nullopt : std::optional{sum};
+}
+
 }  // namespace
 
 std::optional<Check> check_of(duties::MissedReason reason) {
@@ -78,39 +178,11 @@ std::optional<Check> check_of(duties::MissedReason reason) {
     }
 }
 
-std::size_t OutcomeWindow::Entry::judged() const {
-    return chain.later_blocks >= kBlocksToJudge || chain.included == chain.published ? chain.published : 0;
-}
-
-std::size_t OutcomeWindow::Entry::others() const {
-    std::size_t ours = chain.published;
-    for (const auto& [reason, count] : missed) ours += count;
-    return minus(chain.all_due, ours);
-}
-
-std::size_t OutcomeWindow::Entry::network_included() const {
-    return std::min(network_due(), minus(chain.all_included, chain.included));
-}
-
-bool OutcomeWindow::Entry::network_is_included() const {
-    return static_cast<double>(minus(chain.all_included, chain.included)) >=
-           kNetworkIncludedMin * static_cast<double>(others());
-}
-
-std::optional<double> OutcomeWindow::Entry::network_wrong_heads() const {
-    if (network_included() == 0) return std::nullopt;
+std::optional<double> network_wrong_heads(const SlotFigures& slot) {
+    if (others_included(slot) == 0) return std::nullopt;
     const double share =
-        static_cast<double>(minus(chain.all_wrong_head, chain.wrong_head)) / static_cast<double>(network_included());
+        static_cast<double>(minus(slot.all.wrong_head, slot.wrong_head)) / static_cast<double>(others_included(slot));
     return share <= kNetworkWrongHeadsMax ? std::optional{share} : std::nullopt;
-}
-
-double OutcomeWindow::Entry::expected_misses() const {
-    if (network_due() == 0) return 0;
-    return static_cast<double>(judged() * (network_due() - network_included())) / static_cast<double>(network_due());
-}
-
-double OutcomeWindow::Entry::expected_wrong_heads() const {
-    return static_cast<double>(chain.included) * network_wrong_heads().value_or(0);
 }
 
 // A floor covers the rest of an epoch, or the next one if it was set at the end of one.
@@ -121,151 +193,68 @@ bool OutcomeWindow::is_routine(duties::MissedReason reason, Epoch epoch) {
     return epoch < *floor_first_ + kEpochs;
 }
 
-void OutcomeWindow::on_report(const duties::SlotReport& report, const std::function<bool(Check)>& fails) {
-    if (report.adopted || report.only_decided || report.slot < since_) return;
-    Entry& entry = entries_[report.slot];
-    entry.accepted += report.attested;
-    for (const auto& [reason, missed] : report.missed) {
-        const std::optional<Check> check = check_of(reason);
-        // When catching up, a refusal means that the previous instance has attested.
-        if (!check || (report.caught_up && check != Check::kInclusion)) continue;
-        entry.missed[reason] += missed.count;
-        if (is_routine(reason, report.epoch)) continue;
-        entry.losses += missed.count;
-        if (check == Check::kInclusion || !fails(*check)) entry.unexplained += missed.count;
-    }
-    evaluate();
+Loss OutcomeWindow::classify(const duties::SlotReport& report, duties::MissedReason reason,
+                             const std::function<bool(Check)>& fails) {
+    const std::optional<Check> check = check_of(reason);
+    if (report.adopted || report.slot < since_ || !check) return Loss::kNone;
+    // When catching up, a refusal means that the previous instance has attested.
+    if ((report.caught_up && check != Check::kInclusion) || is_routine(reason, report.epoch)) return Loss::kNone;
+    return check == Check::kInclusion || !fails(*check) ? Loss::kUnexplained : Loss::kExplained;
 }
 
-void OutcomeWindow::on_suspended(Slot slot, std::size_t validators) {
-    const std::uint64_t place = slot.value % slots_per_epoch_;
-    const std::size_t due = validators * (place + 1) / slots_per_epoch_ - validators * place / slots_per_epoch_;
-    if (due > 0 && slot >= since_) entries_[slot].suspended = due;
+void OutcomeWindow::follow_clock(Slot now) {
+    if (SlotSequencer::too_early(now_, now)) *this = OutcomeWindow{slots_per_epoch_, now};
 }
 
-void OutcomeWindow::update(const std::vector<SlotInclusion>& slots, Slot now) {
-    const Slot newest = entries_.empty() ? now_ : std::max(now_, entries_.rbegin()->first);
-    if (SlotSequencer::too_early(newest, now)) *this = OutcomeWindow{slots_per_epoch_, now};
+void OutcomeWindow::update(std::span<const SlotFigures> slots, Slot now) {
     now_ = now;
-    for (const SlotInclusion& slot : slots) {
-        if (slot.slot >= since_ && !SlotSequencer::too_early(slot.slot, now)) entries_[slot.slot].chain = slot;
+    while (!slots.empty() && slots.front().slot < since_) slots = slots.subspan(1);
+    sync_counts_ = count_sync_messages(slots, now);
+    sync_loss_ = find_sync_loss(slots, now);
+    const std::span<const SlotFigures> window = trim(slots);
+    figure_ = sum_results(window);
+    if (figure_) figure_->sync = sync_counts_;
+    loss_ = total_loss(window, last_loss_);
+    const LostShare unexplained = lost_share(window, &SlotFigures::unexplained);
+    if (loss_.empty() && unexplained.excessive && unexplained.continues) {
+        loss_ = "attestations keep failing";
+        if (figure_) loss_ = (figure_->included < figure_->due ? "only " : "") + figure_->text();
+        last_loss_ = unexplained.last;
     }
-    trim();
-    sync_.update(now);
-    evaluate();
+    if (figure_) {
+        const LostShare all = lost_share(window, &SlotFigures::losses);
+        figure_->poor = !loss_.empty() || (all.excessive && all.continues);
+    }
+    const bool whole = figure_ && figure_->included >= kDueMin && is_whole();
+    confirmed_ = whole && loss_.empty() && !unexplained.excessive && sync_loss_.empty();
 }
 
 // Even a single validator has enough duties in one more epoch than kDueMin.
-void OutcomeWindow::trim() {
+std::span<const SlotFigures> OutcomeWindow::trim(std::span<const SlotFigures> slots) const {
     std::size_t due = 0;
-    for (auto entry = entries_.rbegin(); entry != entries_.rend(); ++entry) {
+    for (std::size_t i = slots.size(); i-- > 0;) {
         const std::uint64_t epochs = due < kDueMin ? kDueMin + 1 : kEpochs;
-        if (entry->first + epochs * slots_per_epoch_ < now_) {
-            entries_.erase(entries_.begin(), entry.base());
-            return;
-        }
-        due += entry->second.judged() + entry->second.losses;
+        if (slots[i].slot + epochs * slots_per_epoch_ < now_) return slots.subspan(i + 1);
+        due += judged_in(slots[i]) + slots[i].losses + slots[i].done_by_others;
     }
-}
-
-void OutcomeWindow::evaluate() {
-    figure_ = sum();
-    loss_ = total_loss(last_loss_);
-    const Share unexplained = lost_share(&Entry::unexplained);
-    if (figure_) {
-        const Share all = lost_share(&Entry::losses);
-        if (loss_.empty() && unexplained.excessive && unexplained.continues) {
-            loss_ = (figure_->included < figure_->due ? "only " : "") + figure_->text();
-            last_loss_ = unexplained.last;
-        }
-        figure_->poor = !loss_.empty() || (all.excessive && all.continues);
-    }
-    const bool whole = figure_ && figure_->included >= kDueMin && now_ >= since_ + kEpochs * slots_per_epoch_;
-    confirmed_ = whole && loss_.empty() && !unexplained.excessive && sync_.loss().empty();
-}
-
-std::optional<Outcome> OutcomeWindow::sum() const {
-    Outcome sum;
-    for (const auto& [slot, entry] : entries_) {
-        const std::size_t before = sum.due;
-        const auto miss = [&sum](std::string_view reason, std::size_t count) {
-            if (count > 0) sum.missed[std::string{reason}] += count;
-            sum.due += count;
-        };
-        miss("not_included", entry.not_included());
-        miss("suspended", entry.suspended);
-        for (const auto& [reason, count] : entry.missed) miss(duties::code_of(reason), count);
-        const std::size_t included = entry.judged() - entry.not_included();
-        sum.due += included;
-        sum.included += included;
-        sum.wrong_head += entry.wrong_heads();
-        sum.network_due += entry.network_due();
-        sum.network_included += entry.network_included();
-        if (before == 0) sum.first_slot = slot;
-        if (sum.due > before) sum.last_slot = slot;
-    }
-    if (sum.due == 0) return std::nullopt;
-    sum.sync = sync_.counts();
-    return sum;
-}
-
-// A loss is over when the good slots since are more than twice as many as ever lay between two lossy ones. So an outage ends
-// with the first good slot, and the loss of every fourth attestation does not seem to end three times in four. Up to two
-// other lossy slots before or after an outage do not make it a recurring loss.
-OutcomeWindow::Share OutcomeWindow::lost_share(std::size_t Entry::*unpublished) const {
-    Share share;
-    double due = 0;
-    Losses all;
-    std::size_t evidence = 0;  // in slots with wrong head votes
-    std::size_t good_slots = 0;
-    std::size_t longest_gap = 0;
-    std::vector<std::size_t> runs;  // the lengths of the runs of lossy slots
-    bool lost_after_publishing = false;
-    for (const auto& [slot, entry] : entries_) {
-        const auto due_here = static_cast<double>(entry.judged() + entry.*unpublished);
-        const Losses here{static_cast<double>(entry.not_included() + entry.*unpublished),
-                          static_cast<double>(entry.wrong_heads()), entry.expected_misses(), entry.expected_wrong_heads()};
-        due += due_here;
-        all.add(here);
-        const bool pending = entry.judged() == 0 && entry.accepted > 0;
-        const double all_here = due_here + (pending ? static_cast<double>(entry.accepted) : 0);
-        if (pending) due += all_here - due_here;
-        if (here.excess() > 0 && here.excess() >= kExcessShareMin * all_here) {
-            if (evidence > 0) longest_gap = std::max(longest_gap, good_slots);
-            evidence += here.misses > 0 ? kWrongHeadSlotsPerMiss : 1;
-            if (runs.empty() || good_slots > 0) runs.push_back(0);
-            ++runs.back();
-            good_slots = 0;
-            lost_after_publishing = entry.not_included() + entry.wrong_heads() > 0;
-            share.last = slot;
-        } else if (pending ? !lost_after_publishing : due_here > 0) {
-            ++good_slots;
-        }
-    }
-    const double excess = all.excess();
-    share.excessive = evidence >= kLossySlotsMin * kWrongHeadSlotsPerMiss && excess >= kExcessShareMin * due &&
-                      excess >= kExcessMin + 2 * std::sqrt(all.explained());
-    const std::size_t outage = runs.empty() ? 0 : std::ranges::max(runs);
-    const bool one_outage = outage > kStraySlotsMax && std::reduce(runs.begin(), runs.end()) - outage <= kStraySlotsMax;
-    share.continues = one_outage ? runs.back() == outage && good_slots == 0 : good_slots <= 2 * longest_gap;
-    return share;
+    return slots;
 }
 
 // A total loss needs less evidence than a share: the slots since the last one of which anything was included.
-std::string OutcomeWindow::total_loss(Slot& last) const {
+std::string OutcomeWindow::total_loss(std::span<const SlotFigures> window, Slot& last) const {
     std::size_t slots = 0;
     std::size_t attestations = 0;
     std::size_t blocks = 0;
     std::size_t score = 0;
     Slot newest;
     // However few of the others' attestations are included, a whole window without one of ours is no chance.
-    const bool none_in_window = figure_ && figure_->included == 0 && figure_->network_included > 0 && figure_->due >= kDueMin &&
-                                now_ >= since_ + kEpochs * slots_per_epoch_;
-    for (auto entry = entries_.rbegin(); entry != entries_.rend() && entry->second.chain.included == 0; ++entry) {
-        const SlotInclusion& chain = entry->second.chain;
-        const std::size_t missing = none_in_window || entry->second.network_is_included() ? chain.published : 0;
+    const bool none_in_window =
+        figure_ && figure_->included == 0 && figure_->network_included > 0 && figure_->due >= kDueMin && is_whole();
+    for (auto entry = window.rbegin(); entry != window.rend() && entry->included + entry->done_by_others == 0; ++entry) {
+        const SlotFigures& chain = *entry;
+        const std::size_t missing = none_in_window || network_is_included(chain) ? chain.published : 0;
         if (missing == 0 && !chain.block_lost) continue;
-        if (slots++ == 0) newest = entry->first;
+        if (slots++ == 0) newest = chain.slot;
         attestations += missing;
         blocks += chain.block_lost ? 1 : 0;
         score += std::min(missing, kCountedMax) * std::min(chain.later_blocks, kCountedMax);

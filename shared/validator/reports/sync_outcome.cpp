@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <optional>
 #include <utility>
 
 namespace holdfast::validator {
@@ -29,50 +30,11 @@ double chance_of_loss(double blocks, double lost, double expected) {
            (lost < blocks ? std::pow((blocks - expected) / (blocks - lost), blocks - lost) : 1);
 }
 
-}  // namespace
-
-void SyncOutcome::expect(Slot slot, const std::vector<beacon::SyncDuty>& members) {
-    Entry entry;
-    for (const beacon::SyncDuty& member : members)
-        entry.seats.insert(entry.seats.end(), member.positions.begin(), member.positions.end());
-    std::ranges::sort(entry.seats);
-    entries_.insert_or_assign(slot, std::move(entry));
-}
-
-void SyncOutcome::on_aggregate(Slot slot, const std::vector<std::uint8_t>& bits) {
-    const auto found = entries_.find(slot);
-    if (found == entries_.end()) return;
-    Entry& entry = found->second;
-    entry.subcommittees = {};
-    const std::uint64_t seats = bits.size() * 8;
-    for (std::uint64_t seat = 0; seat < seats; ++seat) {
-        SyncCounts& counted = entry.subcommittees.at(seat * duties::kSyncSubcommittees / seats);
-        const bool ours = std::ranges::binary_search(entry.seats, seat);
-        ++(ours ? counted.due : counted.network_due);
-        if ((bits[seat / 8] & (1U << (seat % 8))) != 0) ++(ours ? counted.included : counted.network_included);
-    }
-}
-
-void SyncOutcome::update(Slot now) {
-    std::erase_if(entries_, [now](const auto& entry) { return entry.first + kWindowSlots < now || entry.first > now; });
-    loss_.clear();
-    for (std::size_t subcommittee = 0; subcommittee < duties::kSyncSubcommittees && loss_.empty(); ++subcommittee) {
-        if (const std::optional<SyncCounts> lost = find_loss(subcommittee, now))
-            loss_ = "on subnet " + std::to_string(subcommittee) + ", only " + lost->text();
-    }
-}
-
-SyncCounts SyncOutcome::counts() const {
-    SyncCounts sum;
-    for (const auto& [slot, entry] : entries_) {
-        for (const SyncCounts& counted : entry.subcommittees) sum.add(counted);
-    }
-    return sum;
-}
+bool is_in_sync_window(Slot slot, Slot now) { return slot <= now && now <= slot + kSyncWindowSlots; }
 
 // Tests each span of blocks that ends with the latest loss. As with attestations, a loss is over when the good blocks since are
 // more than twice as many as lay between two lossy ones.
-std::optional<SyncCounts> SyncOutcome::find_loss(std::size_t subcommittee, Slot now) const {
+std::optional<SyncCounts> find_subnet_loss(std::span<const SlotFigures> slots, std::size_t subcommittee, Slot now) {
     SyncCounts sum;
     double blocks = 0;
     double lost = 0;
@@ -80,13 +42,13 @@ std::optional<SyncCounts> SyncOutcome::find_loss(std::size_t subcommittee, Slot 
     std::optional<std::size_t> good_since;
     std::size_t gap = 0;
     std::size_t longest_gap = 0;
-    for (auto entry = entries_.rbegin(); entry != entries_.rend() && gap < kQuietBlocks; ++entry) {
-        const SyncCounts& here = entry->second.subcommittees.at(subcommittee);
-        if (here.due == 0 || here.network_due == 0) continue;
+    for (auto entry = slots.rbegin(); entry != slots.rend() && gap < kQuietBlocks; ++entry) {
+        const SyncCounts& here = entry->tried_sync.at(subcommittee);
+        if (!is_in_sync_window(entry->slot, now) || here.due == 0 || here.network_due == 0) continue;
         const double ours = loss_rate(here.due, here.included);
         const double usual = std::max(kToleratedLossRate, loss_rate(here.network_due, here.network_included));
         if (usual > kNetworkLossRateMax) continue;
-        if (sum.due == 0 && entry->first + kQuietBlocks < now) break;
+        if (sum.due == 0 && entry->slot + kQuietBlocks < now) break;
         sum.add(here);
         if (ours <= usual) {
             ++gap;
@@ -102,6 +64,24 @@ std::optional<SyncCounts> SyncOutcome::find_loss(std::size_t subcommittee, Slot 
         if (*good_since <= 2 * longest_gap && chance_of_loss(blocks, lost, expected) < kChanceMax) return sum;
     }
     return std::nullopt;
+}
+
+}  // namespace
+
+SyncCounts count_sync_messages(std::span<const SlotFigures> slots, Slot now) {
+    SyncCounts sum;
+    for (const SlotFigures& slot : slots) {
+        if (is_in_sync_window(slot.slot, now)) sum.add(slot.sync);
+    }
+    return sum;
+}
+
+std::string find_sync_loss(std::span<const SlotFigures> slots, Slot now) {
+    for (std::size_t subcommittee = 0; subcommittee < duties::kSyncSubcommittees; ++subcommittee) {
+        if (const std::optional<SyncCounts> lost = find_subnet_loss(slots, subcommittee, now))
+            return "on subnet " + std::to_string(subcommittee) + ", only " + lost->text();
+    }
+    return {};
 }
 
 }  // namespace holdfast::validator

@@ -149,11 +149,13 @@ TEST(StatusPage, BeforeGenesis) {
 TEST(StatusPage, SlotsInWhichTheProcessDidNotRunAreUnknown) {
     StatusDocument status = some_status();
     status.awake = {{Slot{34}, Slot{36}}, {Slot{39}, Slot{42}}};
+    status.slots.insert(status.slots.begin() + 2, {.slot = Slot{38}, .epoch = Epoch{4}, .duties_known = false});
     const std::string html = page_of(status).html;
     EXPECT_THAT(html, HasSubstr("title=\"slot 32: unknown, because this process was not running\""));
     EXPECT_THAT(html, HasSubstr("title=\"slot 33: 4 of 4 attested\"")) << "a report takes precedence";
     EXPECT_THAT(html, HasSubstr("title=\"slot 34: no duty\""));
-    EXPECT_THAT(html, HasSubstr("title=\"slot 38: unknown, because"));
+    EXPECT_THAT(html, HasSubstr("title=\"slot 38: what was due is unknown"));
+    EXPECT_THAT(html, Not(HasSubstr("Nothing was missed")));
     EXPECT_THAT(html, HasSubstr("title=\"slot 47: no duty\"")) << "the slot is in the future";
     EXPECT_THAT(text_of(html), HasSubstr("did not run in slots 37 to 38, 48 s ago"));
 }
@@ -174,7 +176,11 @@ TEST(StatusPage, CurrentSlotIsDueUntilItsAttestationsAndBlockAreReported) {
 TEST(StatusPage, SlotsAsAGridAndAsText) {
     StatusDocument status = some_status();
     status.slots[1].attested = 1;
-    status.slots[1].missed = {{duties::DutyKind::kAttestation, duties::MissedReason::kNoQuorum, 3, "p1 is silent"}};
+    status.slots[1].missed = {{duties::DutyKind::kAttestation,
+                               duties::MissedReason::kNoQuorum,
+                               3,
+                               "p1 is silent",
+                               {ValidatorIndex{4}, ValidatorIndex{7}}}};
     const std::string html = page_of(status).html;
     EXPECT_EQ(count(html, "role=\"gridcell\""), 2U * 8U) << "the last epoch and this one";
     EXPECT_THAT(html, HasSubstr("title=\"slot 39: 1 of 4 attested; missed 3 attestations: too few protectors approved in time "
@@ -183,8 +189,8 @@ TEST(StatusPage, SlotsAsAGridAndAsText) {
     EXPECT_THAT(html, HasSubstr("class=\"none now\""));
     EXPECT_THAT(html, HasSubstr("title=\"slot 43: 4 attestations are due\""));
     EXPECT_THAT(html, HasSubstr("title=\"slot 46: a proposal is due\""));
-    EXPECT_THAT(text_of(html),
-                HasSubstr("Slots Missed Why 39 3 attestations too few protectors approved in time (p1 is silent)"));
+    EXPECT_THAT(text_of(html), HasSubstr("Slots Missed Why Validators 39 3 attestations too few protectors approved in time "
+                                         "(p1 is silent) validators 4, 7 and others"));
 }
 
 TEST(StatusPage, ProblemsComeFirst) {

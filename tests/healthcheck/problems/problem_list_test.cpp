@@ -10,6 +10,7 @@
 
 #include "healthcheck/other_instance.hpp"
 #include "healthcheck/page/verdict.hpp"
+#include "healthcheck/problems/missed_problems.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "healthcheck/problems/timers.hpp"
 #include "shared/health/problems.hpp"
@@ -545,6 +546,17 @@ TEST(Problems, DutiesProbablyDoneByThePreviousInstanceAreNotReported) {
     StatusDocument status = some_status();
     status.slots[0].missed = {{duties::DutyKind::kAttestation, duties::MissedReason::kNotAdoptable, 2, ""}};
     EXPECT_THAT(find_problems(status), IsEmpty());
+}
+
+TEST(Problems, TheAdviceFollowsTheMostFrequentReason) {
+    validator::RecordFindings findings{.message_loss = duties::MissedReason::kSigningFailed};
+    findings.failing = {{duties::DutyKind::kPayloadAttestation, 5, duties::MissedReason::kNoPayloadStatus, "status 404"}};
+    std::vector<Problem> problems{{ProblemCode::kNotIncluded}};
+    add_record_findings(findings, problems);
+    ASSERT_EQ(problems.size(), 2U);
+    EXPECT_THAT(action_of(problems[0]), HasSubstr("signer"));
+    EXPECT_EQ(sentence_of(problems[1]), "the payload attestation duty keeps failing");
+    EXPECT_THAT(problems[1].detail, HasSubstr("status 404"));
 }
 
 TEST(Problems, SuspendedProcess) {

@@ -302,35 +302,46 @@ TEST_F(NotableEventsTest, CertificateExpiryIsReportedAMonthAWeekAndADayAhead) {
     EXPECT_EQ(sent(), "primary info certificate");
 }
 
-TEST_F(NotableEventsTest, AnOrphanedBlockIsReported) {
-    const Notification reported = NotableEvents::on_orphaned_block(Slot{77});
-    EXPECT_EQ(reported.event, "proposal");
-    EXPECT_EQ(reported.severity, Severity::kCritical);
-    EXPECT_THAT(reported.text, StartsWith("the block of slot 77 was published but is not in the chain"));
+void lose(NotifyingInstance& instance, std::uint64_t slot, duties::MissedReason reason,
+          duties::DutyKind kind = duties::DutyKind::kProposal) {
+    instance.events.proposals().on_outcome({Slot{slot}, kind, duties::DutyResult::kMissed, {ValidatorIndex{5}}, reason, "why"},
+                                           instance.status.steady_now);
 }
 
-TEST_F(NotableEventsTest, AMissedBlockIsReported) {
-    duties::DutyReport report;
-    report.kind = duties::DutyKind::kProposal;
-    report.slot = Slot{77};
-    report.due = 1;
-    EXPECT_FALSE(NotableEvents::on_duty(report)) << "not over yet";
-    report.miss(duties::MissedReason::kNoBlock, 1, "no node made one");
-    const auto reported = NotableEvents::on_duty(report);
-    ASSERT_TRUE(reported);
-    EXPECT_THAT(reported->text,
-                testing::MatchesRegex(
-                    "the block of slot 77 was missed: no valid block was available to sign.* Detail: no node made one"));
-    report.missed.clear();
-    report.miss(duties::MissedReason::kAlreadyRecorded, 1, "another block is recorded");
-    EXPECT_EQ(NotableEvents::on_duty(report).value_or(Notification{}).severity, Severity::kCritical);
-    report.taken_over = true;
-    EXPECT_THAT(NotableEvents::on_duty(report).value_or(Notification{}).text, testing::HasSubstr("left to the other instance"));
-    report.only_decided = true;
-    EXPECT_FALSE(NotableEvents::on_duty(report)) << "another instance was on duty";
-    report.only_decided = false;
-    report.kind = duties::DutyKind::kSyncMessage;
-    EXPECT_FALSE(NotableEvents::on_duty(report));
+TEST_F(NotableEventsTest, ALostBlockOrPayloadIsReportedOnce_ByTheInstanceThatKnowsWhy) {
+    using enum duties::MissedReason;
+    EXPECT_EQ(sent(), "");
+    lose(primary, 77, kNoBlock);
+    lose(secondary, 77, kOffDuty);
+    EXPECT_EQ(sent(), "primary critical proposal");
+    EXPECT_THAT(text, testing::ContainsRegex("block of slot 77 was missed: no valid block.*validator 5.* Detail: why"));
+    lose(primary, 78, kNotIncluded, duties::DutyKind::kEnvelope);
+    EXPECT_EQ(sent(), "primary critical proposal");
+    EXPECT_THAT(text, HasSubstr("without its payload"));
+    std::swap(primary.status.health.on_duty, secondary.status.health.on_duty);
+    lose(primary, 79, kNotIncluded);
+    lose(secondary, 79, kOffDuty);
+    EXPECT_EQ(sent(), "primary critical proposal");
+    EXPECT_THAT(text, HasSubstr("block of slot 79 was published but is not in the chain"));
+    lose(primary, 80, kNoBlock);
+    lose(secondary, 80, kNoBlock);
+    EXPECT_EQ(sent(), "secondary critical proposal");
+    lose(secondary, 81, kOffDuty);
+    EXPECT_EQ(sent(), "secondary critical proposal") << "the primary has restarted, and knows nothing of it";
+}
+
+TEST_F(NotableEventsTest, NoBlockIsReportedTwice_NorOneThatOnlyTheStandbyMisses) {
+    using enum duties::MissedReason;
+    EXPECT_EQ(sent(), "");
+    EXPECT_FALSE(primary.events.proposals().is_unreported(Slot{41})) << "it was before the first start";
+    lose(primary, 77, kNoBlock);
+    EXPECT_EQ(sent(), "primary critical proposal");
+    primary.restart();
+    EXPECT_FALSE(primary.events.proposals().is_unreported(Slot{77}));
+    EXPECT_TRUE(primary.events.proposals().is_unreported(Slot{76}));
+    lose(secondary, 78, kOffDuty);
+    lose(primary, 79, kNoQuorum, duties::DutyKind::kSyncMessage);
+    EXPECT_EQ(sent(), "");
 }
 
 }  // namespace

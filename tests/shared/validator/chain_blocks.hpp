@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "shared/beacon/messages/blocks_types.hpp"
+#include "shared/ethereum/block_types.hpp"
 #include "shared/ethereum/containers.hpp"
 #include "shared/ethereum/ssz.hpp"
 #include "tests/shared/ethereum/default_object.hpp"

@@ -1,4 +1,4 @@
-// Goal: what became of our votes and blocks is told right, and "unknown" where it isn't known. Method: hand-made blocks of two
+// Goal: the chain's blocks are followed, and participation is counted right. Method: hand-made blocks of two
 // forks for the book; the whole in virtual time over nodes that have these blocks.
 #include "shared/validator/inclusion.hpp"
 
@@ -8,7 +8,6 @@
 namespace holdfast::validator {
 namespace {
 
-using ::testing::HasSubstr;
 using testing::make_block;
 using testing::OnChain;
 
@@ -59,207 +58,7 @@ protected:
         for (std::uint64_t number = first; number <= last; ++number) add(number);
         book.on_head(0, root_of(last), Slot{last});
     }
-    InclusionReport settled() {
-        const auto reports = book.settle(kSlot + 11);
-        EXPECT_EQ(reports.size(), 1U);
-        return reports.empty() ? InclusionReport{} : reports[0];
-    }
-    // Both committees of kSlot together have 4 + 4 members.
-    static OnChain both_committees(std::vector<std::uint64_t> voters) {
-        return {vote_for(kSlot), {0, 1}, 8, std::move(voters)};
-    }
 };
-
-TEST_P(InclusionBookTest, InTheNextBlock_CountedWithItsDistance) {
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2), duty(kSlot, 2, 1, 3)});
-    fill(80, 86);
-    add(87, {both_committees({2})});
-    add(88, {both_committees({2, 7})});
-    fill(89, 96);
-    const InclusionReport report = settled();
-    EXPECT_EQ(report.published, 2U);
-    EXPECT_EQ(report.included, (std::map<std::uint64_t, std::size_t>{{1, 1}, {2, 1}}));
-    EXPECT_EQ(report.missed, 0U);
-    EXPECT_EQ(report.head_right, 2U);
-    EXPECT_EQ(report.target_right, 2U);
-}
-
-TEST_P(InclusionBookTest, SyncAggregates_ComeFromTheNextSlotsBlockWhileItIsRecent) {
-    for (const std::uint64_t slot : {85U, 86U, 87U}) book.expect_sync_messages(Slot{slot});
-    book.on_head(0, root_of(88), Slot{88});
-    EXPECT_EQ(book.missing_block(), root_of(88)) << "also without attestations";
-    add(86);
-    add(87);
-    add_as(root_of(88), 88, root_of(86), {});
-    using ::testing::Key;
-    EXPECT_THAT(book.sync_aggregates(Slot{88}), ::testing::ElementsAre(Key(Slot{85}), Key(Slot{87}))) << "87 is orphaned";
-    EXPECT_EQ(book.sync_aggregates(Slot{90}).at(Slot{87}).size(), 64U);
-    EXPECT_TRUE(book.sync_aggregates(Slot{91}).empty());
-}
-
-TEST_P(InclusionBookTest, FirstVoteInTheChain_IsKnownWithItsBlock) {
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2), duty(kSlot, 2, 1, 3), duty(kSlot, 3, 1, 2)});
-    fill(80, 86);
-    add(87, {both_committees({1, 5})});
-    book.on_head(0, root_of(87), Slot{87});
-    EXPECT_FALSE(book.first_in_chain()) << "these are the votes of others";
-    add(88, {both_committees({1, 2, 7})});
-    add(89, {both_committees({6})});
-    book.on_head(0, root_of(89), Slot{89});
-    const std::optional<IncludedAttestation> first = book.first_in_chain();
-    ASSERT_TRUE(first);
-    EXPECT_EQ(first->slot, kSlot);
-    EXPECT_EQ(first->validators, 2U);
-    EXPECT_EQ(first->block_slot, Slot{88});
-    EXPECT_EQ(first->block, root_of(88));
-}
-
-TEST_P(InclusionBookTest, FromGloasOn_ASkippedPayloadIsReported_AndDecidesTheHeadVote) {
-    const bool gloas = GetParam() >= ethereum::ForkName::kGloas;
-    // Slot 85 has our block, and slot 86 none.
-    ethereum::AttestationData data = vote_for(kSlot);
-    data.beacon_block_root = root_of(85);
-    data.index = CommitteeIndex{gloas ? 1U : 0U};
-    book.expect(data, {duty(kSlot, 1, 0, 2)});
-    book.expect_block(Slot{85}, root_of(85));
-    fill(80, 84);
-    beacon::ChainBlock ours = make_block(types, GetParam(), Slot{85}, root_of(84), {});
-    if (gloas) {
-        put_bytes(ours.object, {"message", "body", "signed_execution_payload_bid", "message", "block_hash"}, root_of(1).bytes);
-        put_uint(ours.object, {"message", "body", "signed_execution_payload_bid", "message", "builder_index"},
-                 ~std::uint64_t{0});
-    }
-    book.on_block(root_of(85), ours);
-    add_as(root_of(87), 87, root_of(85), {{data, {0, 1}, 8, {2}}});
-    fill(88, 96);
-    const std::vector<InclusionReport> reports = book.settle(kSlot + 11);
-    ASSERT_EQ(reports.size(), 2U);
-    EXPECT_EQ(reports[0].blocks_in_chain, 1U);
-    EXPECT_EQ(reports[0].payloads_skipped, gloas ? 1U : 0U);
-    EXPECT_EQ(reports[1].head_wrong, gloas ? 1U : 0U);
-}
-
-TEST_P(InclusionBookTest, NotSettledBeforeItsTime) {
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
-    EXPECT_TRUE(book.settle(kSlot + 10).empty());
-    EXPECT_EQ(book.settle(kSlot + 11).size(), 1U);
-    EXPECT_TRUE(book.settle(kSlot + 100).empty());
-}
-
-TEST_P(InclusionBookTest, StuckHead_DelaysTheVerdictUntilTheChainIsSeen) {
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
-    book.expect_block(kSlot, root_of(86));
-    fill(80, 85);
-    EXPECT_TRUE(book.settle(kSlot + 20).empty());
-    add(86);
-    add(87, {both_committees({2})});
-    fill(88, 106);
-    const InclusionReport report = book.settle(kSlot + 21).at(0);
-    EXPECT_EQ(report.included_count(), 1U);
-    EXPECT_EQ(report.blocks_in_chain, 1U);
-}
-
-TEST_P(InclusionBookTest, HeadStuckForLong_InclusionIsUnknown) {
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
-    book.expect_block(kSlot, root_of(86));
-    fill(80, 85);
-    const InclusionReport report = book.settle(kSlot + 43).at(0);
-    EXPECT_EQ(report.unknown, 1U);
-    EXPECT_EQ(report.missed + report.blocks_orphaned, 0U);
-}
-
-TEST_P(InclusionBookTest, OthersVotesOnly_Missed) {
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
-    fill(80, 86);
-    ethereum::AttestationData other = vote_for(kSlot);
-    other.beacon_block_root = root_of(85);
-    add(87, {both_committees({1, 3, 6}), {other, {0}, 4, {2}}, {vote_for(kSlot), {1}, 4, {2}}});
-    fill(88, 96);
-    EXPECT_EQ(settled().missed, 1U);
-}
-
-TEST_P(InclusionBookTest, LaterThanAnEpoch_Missed) {
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
-    fill(80, 94);
-    add(95, {both_committees({2})});
-    fill(96, 96);
-    EXPECT_EQ(settled().missed, 1U);
-}
-
-TEST_P(InclusionBookTest, OnAnOrphanedBlock_CountsOnlyWhereItComesAgain) {
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
-    fill(80, 86);
-    add_as(root_of(1087), 87, root_of(86), {both_committees({2})});
-    add_as(root_of(88), 88, root_of(86), {});
-    add(89, {both_committees({2})});
-    fill(90, 96);
-    EXPECT_EQ(settled().included, (std::map<std::uint64_t, std::size_t>{{3, 1}}));
-}
-
-TEST_P(InclusionBookTest, WrongHeadAndTarget_AreTold) {
-    ethereum::AttestationData data = vote_for(kSlot);
-    data.beacon_block_root = root_of(85);
-    data.target.root = root_of(79);
-    book.expect(data, {duty(kSlot, 1, 0, 2)});
-    fill(80, 86);
-    add(87, {{data, {0}, 4, {2}}});
-    fill(88, 96);
-    const InclusionReport report = settled();
-    EXPECT_EQ(report.included_count(), 1U);
-    EXPECT_EQ(report.head_wrong, 1U);
-    EXPECT_EQ(report.target_wrong, 1U);
-}
-
-TEST_P(InclusionBookTest, EmptySlotAtTheEpochsStart_TargetIsTheBlockBefore) {
-    ethereum::AttestationData data = vote_for(kSlot);
-    data.target.root = root_of(79);
-    book.expect(data, {duty(kSlot, 1, 0, 2)});
-    add(79);
-    add_as(root_of(81), 81, root_of(79), {});
-    fill(82, 86);
-    add(87, {{data, {0}, 4, {2}}});
-    fill(88, 96);
-    EXPECT_EQ(settled().target_right, 1U);
-}
-
-TEST_P(InclusionBookTest, BlockThatIsMissing_ThenItIsUnknown) {
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2), duty(kSlot, 2, 1, 3)});
-    fill(80, 86);
-    add(88, {both_committees({2})});
-    fill(89, 96);
-    EXPECT_EQ(book.missing_block(), root_of(87));
-    const InclusionReport report = settled();
-    EXPECT_EQ(report.included_count(), 1U);
-    EXPECT_EQ(report.unknown, 1U);
-    EXPECT_EQ(report.missed, 0U);
-    EXPECT_EQ(report.head_right + report.head_wrong, 0U);
-}
-
-TEST_P(InclusionBookTest, CommitteesOfDifferentSizes_PlacesFollow) {
-    constexpr Slot kLast{87};  // committees of 4 and 5 members
-    const std::vector<beacon::AttesterDuty> ours{duty(kLast, 2, 0, 1)};
-    ethereum::AttestationData data = vote_for(kLast);
-    book.expect(data, ours);
-    book.expect(data, {beacon::AttesterDuty{key_of(3), ValidatorIndex{3}, kLast, CommitteeIndex{1}, 5, 2, 4}});
-    fill(80, 87);
-    add(88, {{data, {0, 1}, 9, {8}}});
-    fill(89, 97);
-    const auto reports = book.settle(kLast + 11);
-    ASSERT_EQ(reports.size(), 1U);
-    EXPECT_EQ(reports[0].included_count(), 1U);
-    EXPECT_EQ(reports[0].missed, 1U);
-    EXPECT_EQ(reports[0].missed_by.text(), "validator 2");
-}
-
-TEST_P(InclusionBookTest, OurBlock_InTheChainOrNot) {
-    book.expect_block(Slot{86}, root_of(86));
-    book.expect_block(Slot{87}, root_of(1087));
-    fill(80, 98);
-    const auto reports = book.settle(Slot{98});
-    ASSERT_EQ(reports.size(), 2U);
-    EXPECT_EQ(reports[0].blocks_in_chain, 1U);
-    EXPECT_EQ(reports[1].blocks_orphaned, 1U);
-}
 
 TEST_P(InclusionBookTest, HeadOfMostNodes_IsTheChain) {
     book.expect_block(Slot{86}, root_of(86));
@@ -267,19 +66,13 @@ TEST_P(InclusionBookTest, HeadOfMostNodes_IsTheChain) {
     add_as(root_of(1097), 97, root_of(85), {});
     book.on_head(1, root_of(1097), Slot{97});
     book.on_head(2, root_of(96), Slot{96});
-    EXPECT_EQ(settled().blocks_in_chain, 1U);
-}
-
-TEST_P(InclusionBookTest, PublishedTwice_CountsOnce) {
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
-    EXPECT_EQ(settled().published, 1U);
+    EXPECT_EQ(book.at(Slot{86}).value_or(ChainSlot{}).root, root_of(86));
 }
 
 TEST_P(InclusionBookTest, OldBlocks_AreForgotten) {
     fill(10, 96);
     book.expect_block(Slot{90}, root_of(90));
-    static_cast<void>(book.settle(Slot{96}));
+    book.forget(Slot{96});
     EXPECT_LE(book.blocks(), 24U);
     EXPECT_FALSE(book.missing_block());
 }
@@ -296,7 +89,7 @@ TEST_P(InclusionBookTest, ParentThatIsNoOlder_EndsTheBranch) {
     add_as(root_of(2), 90, root_of(1), {});
     book.on_head(0, root_of(1), Slot{90});
     EXPECT_FALSE(book.missing_block());
-    EXPECT_EQ(settled().blocks_in_chain, 0U);
+    EXPECT_FALSE(book.at(Slot{86}));
 }
 
 // --- how well everybody did ---
@@ -368,7 +161,7 @@ TEST_P(ParticipationTest, NotBeforeItsTime_AndOnce) {
     book.tally(Epoch{10}, {duty(kSlot, 5, 0, 0), duty(kSlot, 1, 0, 2)});
     EXPECT_EQ(counted().ours.due, 1U);
     EXPECT_FALSE(book.count_votes(Slot{120}));
-    static_cast<void>(book.settle(Slot{120}));
+    book.forget(Slot{120});
     EXPECT_FALSE(book.missing_block()) << "nothing is needed any more";
 }
 
@@ -378,15 +171,10 @@ INSTANTIATE_TEST_SUITE_P(Forks, InclusionBookTest, ::testing::Values(ethereum::F
 class InclusionCheckTest : public SafetyFixture {
 protected:
     const ethereum::BlockTypes types{ethereum::make_block_types(ethereum::ForkName::kElectra, ethereum::kMainnetPreset)};
-    std::vector<InclusionReport> of_slots;
-    std::vector<InclusionReport> of_epochs;
     std::unique_ptr<InclusionCheck> check;
 
     void begin() {
-        InclusionHooks hooks;
-        hooks.on_slot = [this](const InclusionReport& report) { of_slots.push_back(report); };
-        hooks.on_epoch = [this](const InclusionReport& report) { of_epochs.push_back(report); };
-        check = std::make_unique<InclusionCheck>(clock, *nodes, slots, std::move(hooks));
+        check = std::make_unique<InclusionCheck>(clock, *nodes, slots, InclusionHooks{});
         group.spawn("inclusion", check->run());
     }
     // Each node has a block in each of these slots; that after `vote` has one for our vote.
@@ -409,36 +197,25 @@ protected:
     [[nodiscard]] std::size_t asked() const { return says[0].block_calls + says[1].block_calls + says[2].block_calls; }
 };
 
-TEST_F(InclusionCheckTest, EpochIsSummedUp_EachBlockFetchedOnce) {
+TEST_F(InclusionCheckTest, EachBlockIsFetchedOnce) {
     begin();
     give_blocks(72, 110, Slot{82});
-    check->expect(vote_for(Slot{82}), {duty(Slot{82}, 1, 0, 2), duty(Slot{82}, 2, 0, 3)});
+    check->need_from(Slot{82});
     for (std::uint64_t slot = 81; slot < 102; ++slot) {
         go_to(slot);
-        EXPECT_EQ(check->first_vote().has_value(), slot > 83) << slot;
         head(slot);
     }
-    ASSERT_EQ(of_slots.size(), 1U);
-    EXPECT_EQ(of_slots[0].included_count(), 1U);
-    EXPECT_EQ(of_slots[0].missed, 1U);
-    ASSERT_EQ(of_epochs.size(), 1U);
-    EXPECT_EQ(of_epochs[0].epoch, Epoch{10});
-    EXPECT_EQ(of_epochs[0].published, 2U);
-    EXPECT_THAT(describe(of_epochs[0]), HasSubstr("epoch 10: 1 of 2 attestations are in the chain"));
-    EXPECT_EQ(check->last_epoch()->included_count(), 1U);
-    // From the epoch's first slot, 80, to the settled one's end.
-    EXPECT_LE(asked(), 16U);
+    EXPECT_TRUE(check->book().at(Slot{80}));
+    EXPECT_LE(asked(), 22U);
 }
 
-TEST_F(InclusionCheckTest, NodesWithoutBlocks_UnknownAndNoStorm) {
+TEST_F(InclusionCheckTest, NodesWithoutBlocks_NoStorm) {
     begin();
     check->expect(vote_for(Slot{82}), {duty(Slot{82}, 1, 0, 2)});
     for (std::uint64_t slot = 81; slot < 102; ++slot) {
         go_to(slot);
         head(slot);
     }
-    ASSERT_EQ(of_slots.size(), 1U);
-    EXPECT_EQ(of_slots[0].unknown, 1U);
     EXPECT_LE(asked(), 3U * 14U);
 }
 
@@ -470,63 +247,6 @@ TEST_F(InclusionCheckTest, WhoVotes_IsKnownAtAnyMoment) {
     EXPECT_THAT(check->presence(Epoch{10})->live, ::testing::ElementsAre(ValidatorIndex{1}));
     check->end_watch(Epoch{10});
     EXPECT_FALSE(check->presence(Epoch{10}));
-}
-
-TEST_P(InclusionBookTest, LatestSlots_AreJudgedAsSoonAsALaterBlockIsThere) {
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
-    fill(80, 86);
-    EXPECT_TRUE(book.latest(kSlot).empty());
-    fill(87, 88);
-    std::vector<SlotInclusion> latest = book.latest(kSlot);
-    ASSERT_EQ(latest.size(), 1U);
-    EXPECT_EQ(latest[0].later_blocks, 2U);
-    EXPECT_EQ(latest[0].included, 0U);
-    add(89, {both_committees({2})});
-    book.on_head(0, root_of(89), Slot{89});
-    latest = book.latest(kSlot);
-    ASSERT_EQ(latest.size(), 1U);
-    EXPECT_EQ(latest[0].included, 1U);
-    EXPECT_EQ(latest[0].all_due, 8U);
-    EXPECT_EQ(latest[0].all_included, 1U);
-    EXPECT_TRUE(book.latest(kSlot + 1).empty());
-}
-
-TEST_P(InclusionBookTest, LatestSlots_NameOurBlockUntilANodeHasItAsItsHead) {
-    fill(80, 86);
-    book.expect_block(Slot{87}, root_of(87));
-    ASSERT_EQ(book.latest(kSlot).size(), 1U);
-    EXPECT_TRUE(book.latest(kSlot)[0].block_lost);
-    book.on_head(1, root_of(87), Slot{87});
-    book.on_head(1, root_of(86), Slot{86});
-    EXPECT_FALSE(book.latest(kSlot)[0].block_lost) << "a reorg says nothing about this instance";
-}
-
-TEST_P(InclusionBookTest, LatestSlots_NameAFailedProposal_WhichIsNoOrphanedBlock) {
-    fill(80, 86);
-    book.on_failed_proposal(Slot{87});
-    ASSERT_EQ(book.latest(kSlot).size(), 1U);
-    EXPECT_TRUE(book.latest(kSlot)[0].block_lost);
-    for (const InclusionReport& report : book.settle(Slot{200})) EXPECT_EQ(report.blocks_orphaned, 0U);
-}
-
-TEST_P(InclusionBookTest, LatestSlots_CountAttestationsForAStuckNodesHead) {
-    ethereum::AttestationData stuck = vote_for(kSlot);
-    stuck.beacon_block_root = root_of(75);
-    add(75);
-    book.expect(stuck, {duty(kSlot, 1, 0, 2)});
-    fill(80, 88);
-    const std::vector<SlotInclusion> latest = book.latest(kSlot);
-    ASSERT_EQ(latest.size(), 1U);
-    EXPECT_EQ(latest[0].published, 1U);
-    EXPECT_EQ(latest[0].included, 0U);
-}
-
-TEST_P(InclusionBookTest, LatestSlots_LeaveOutAttestationsThatAReorgHasOrphaned) {
-    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
-    fill(80, 86);
-    add_as(root_of(187), 87, root_of(83), {});
-    book.on_head(0, root_of(187), Slot{87});
-    EXPECT_TRUE(book.latest(kSlot).empty());
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "tests/shared/validator/engine_fixture.hpp"
+#include "tests/shared/validator/recorded_chain.hpp"
 
 namespace holdfast::validator {
 namespace {
@@ -20,12 +21,18 @@ protected:
         report.epoch = Epoch{slot / 8};
         report.due = 4;
         report.miss(reason, 1, "why");
-        checks.on_report(report);
+        record.begin_slot(report.slot, true);
+        record.on_report(report, [](duties::MissedReason) { return Loss::kNone; }, {report.slot, true});
+    }
+    void add(const duties::DutyReport& report) {
+        record.begin_slot(report.slot, true);
+        record.on_report(report, {report.slot, true});
     }
     [[nodiscard]] HealthCheck at(std::uint64_t slot, const std::string& name) const {
         return find_check(checks.all({Slot{slot}, true, Slot{slot}}, OutcomeWindow{8}), name);
     }
-    OutcomeChecks checks{8};
+    DutyRecord record{8};
+    OutcomeChecks checks{record};
 };
 
 TEST_F(OutcomeChecksTest, LockOutCountsUntilEveryValidatorHasHadAnotherDuty) {
@@ -54,12 +61,13 @@ TEST_F(OutcomeChecksTest, TwoFailedProposalsInARowCountForFourEpochs_OrUntilOneS
         report.slot = Slot{slot};
         report.done = reason ? 0 : 1;
         if (reason) report.miss(*reason, 1, "why");
-        return checks.on_duty_report(report);
+        report.validators.add(ValidatorIndex{1});
+        add(report);
     };
-    EXPECT_TRUE(propose(10, duties::MissedReason::kNoBlock));
-    EXPECT_FALSE(propose(12, duties::MissedReason::kFenced));
+    propose(10, duties::MissedReason::kNoBlock);
+    propose(12, duties::MissedReason::kFenced);
     EXPECT_TRUE(at(13, "proposals").ok);
-    EXPECT_TRUE(propose(100, duties::MissedReason::kPublishFailed));
+    propose(100, duties::MissedReason::kPublishFailed);
     EXPECT_FALSE(at(132, "proposals").ok);
     EXPECT_TRUE(at(133, "proposals").ok);
     propose(101, std::nullopt);
@@ -67,21 +75,22 @@ TEST_F(OutcomeChecksTest, TwoFailedProposalsInARowCountForFourEpochs_OrUntilOneS
 }
 
 TEST_F(OutcomeChecksTest, TwoLostPayloadsFailTheCheck_AlthoughTheirBlocksSucceeded) {
-    const auto propose = [this](std::uint64_t slot, duties::DutyKind failing) {
-        for (const auto kind : {duties::DutyKind::kProposal, duties::DutyKind::kEnvelope}) {
-            duties::DutyReport report;
-            report.kind = kind;
-            report.slot = Slot{slot};
-            report.done = kind == failing ? 0 : 1;
-            if (kind == failing) report.miss(duties::MissedReason::kSigningFailed, 1, "status 400");
-            EXPECT_FALSE(checks.on_duty_report(report));
-        }
-        return at(slot, "proposals");
+    testing::RecordedChain chain;
+    const OutcomeChecks of_chain{chain.record};
+    const auto propose = [&](std::optional<duties::MissedReason> failure, bool is_skipped) {
+        chain.begin({.proposer = DueValidator{testing::RecordedChain::kProposer}});
+        chain.block(testing::RecordedChain::kProposer);
+        chain.report(duties::DutyKind::kProposal);
+        chain.report(duties::DutyKind::kEnvelope, failure);
+        chain.end();
+        chain.begin();
+        chain.block(ValidatorIndex{999}, !is_skipped);
+        chain.end();
+        return find_check(of_chain.all({chain.slot, true, chain.slot}, OutcomeWindow{8}), "proposals");
     };
-    EXPECT_TRUE(propose(10, duties::DutyKind::kEnvelope).ok);
-    EXPECT_EQ(propose(11, duties::DutyKind::kEnvelope).detail, "the last 2 payloads failed; slot 11: status 400");
-    EXPECT_TRUE(propose(12, duties::DutyKind::kProposal).ok);
-    EXPECT_EQ(propose(13, duties::DutyKind::kProposal).detail, "the last 2 proposals failed; slot 13: status 400");
+    EXPECT_TRUE(propose(std::nullopt, true).ok);
+    EXPECT_EQ(propose(duties::MissedReason::kSigningFailed, true).detail, "the last 2 payloads failed; slot 82: why");
+    EXPECT_TRUE(propose(std::nullopt, false).ok);
 }
 
 TEST_F(OutcomeChecksTest, SyncCommitteeMessagesCountFromTheThirdFailedSlot_UntilOneSucceeds) {
@@ -92,7 +101,7 @@ TEST_F(OutcomeChecksTest, SyncCommitteeMessagesCountFromTheThirdFailedSlot_Until
         report.due = 2;
         report.done = reason ? 1 : 2;
         if (reason) report.miss(*reason, 1, "why");
-        EXPECT_FALSE(checks.on_duty_report(report));
+        add(report);
         return at(slot, "sync_committee");
     };
     for (const std::uint64_t slot : {7U, 10U, 11U, 11U})
@@ -109,7 +118,9 @@ TEST_F(OutcomeChecksTest, SyncCommitteeMessagesCountFromTheThirdFailedSlot_Until
 
 TEST_F(OutcomeChecksTest, ReplacedInstanceReportsItsLossUntilTheEndOfTheNextEpoch) {
     OutcomeWindow window{8, Slot{10}};
-    window.update({{Slot{17}, 3, 2, 0}, {Slot{16}, 3, 2, 0}}, Slot{19});
+    const std::vector<SlotFigures> lost{{.slot = Slot{16}, .later_blocks = 2, .published = 3},
+                                        {.slot = Slot{17}, .later_blocks = 2, .published = 3}};
+    window.update(lost, Slot{19});
     const auto off_duty = [&](std::uint64_t slot) { return checks.all({Slot{slot}, false, Slot{slot}}, window); };
     EXPECT_TRUE(find_check(off_duty(31), "inclusion").ok);
     EXPECT_FALSE(find_check(off_duty(31), "missed_attestations").ok);

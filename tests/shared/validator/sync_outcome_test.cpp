@@ -11,26 +11,23 @@ namespace {
 class SyncOutcomeTest : public ::testing::Test {
 protected:
     static constexpr std::uint64_t kSubnetSeats = 128;
-    SyncOutcome outcome;
+    std::vector<SlotFigures> slots;
     Slot slot{1000};
-    std::vector<beacon::SyncDuty> members{{PublicKey{}, ValidatorIndex{1}, {0}}};
+    SyncCounts other_subnet{0, 0, kSubnetSeats, kSubnetSeats};
 
     // One slot. The block has the message of seat 0 or not, `percent` of the rest of subnet 0, and all of the other subnets.
     // Returns whether a loss is reported.
     bool block(bool ours, std::uint64_t percent = 100) {
-        std::vector<std::uint8_t> bits(64, 0xFF);
-        for (std::uint64_t seat = 0; seat < kSubnetSeats; ++seat) {
-            const bool included = seat == 0 ? ours : seat * 100 <= percent * kSubnetSeats;
-            if (!included) bits[seat / 8] ^= static_cast<std::uint8_t>(1U << (seat % 8));
-        }
-        outcome.expect(slot, members);
-        outcome.on_aggregate(slot, bits);
+        const SyncCounts subnet{1, ours ? 1U : 0U, kSubnetSeats - 1, std::min(kSubnetSeats - 1, percent * kSubnetSeats / 100)};
+        SlotFigures figures{.slot = slot, .tried_sync = {subnet, other_subnet, other_subnet, other_subnet}};
+        for (const SyncCounts& one : figures.tried_sync) figures.sync.add(one);
+        if (slots.size() > kSyncWindowSlots) slots.erase(slots.begin());
+        slots.push_back(figures);
         return next_slot();
     }
     bool next_slot() {
         ++slot;
-        outcome.update(slot);
-        return !outcome.loss().empty();
+        return !find_sync_loss(slots, slot).empty();
     }
     // 100 if it is not noticed.
     int blocks_to_notice(std::uint64_t percent = 100) {
@@ -43,8 +40,9 @@ protected:
 TEST_F(SyncOutcomeTest, TotalLossShowsInEightBlocksAndEndsWithTheFirstMessage) {
     for (int i = 0; i < 100; ++i) block(true);
     EXPECT_EQ(blocks_to_notice(), 8);
-    EXPECT_EQ(outcome.loss(), "on subnet 0, only 0 of the last 8 sync committee messages are on the chain (network: 100 %)");
-    EXPECT_EQ(outcome.counts(), (SyncCounts{64, 56, 64UL * 511, 64UL * 511}));
+    EXPECT_EQ(find_sync_loss(slots, slot),
+              "on subnet 0, only 0 of the last 8 sync committee messages are on the chain (network: 100 %)");
+    EXPECT_EQ(count_sync_messages(slots, slot), (SyncCounts{64, 56, 64UL * 511, 64UL * 511}));
     for (int i = 0; i < 30; ++i) EXPECT_TRUE(block(false));
     for (int i = 0; i < 8; ++i) EXPECT_FALSE(block(true));
     EXPECT_FALSE(block(false)) << "a single loss does not revive the earlier one";
@@ -52,14 +50,14 @@ TEST_F(SyncOutcomeTest, TotalLossShowsInEightBlocksAndEndsWithTheFirstMessage) {
 
 TEST_F(SyncOutcomeTest, LowParticipationNeedsMoreEvidence) {
     EXPECT_EQ(blocks_to_notice(80), 9);
-    outcome = {};
+    slots.clear();
     EXPECT_EQ(blocks_to_notice(50), 20);
 }
 
 TEST_F(SyncOutcomeTest, SubnetThatTheBlocksLeaveOutIsNoEvidence) { EXPECT_EQ(blocks_to_notice(10), 100); }
 
 TEST_F(SyncOutcomeTest, MembersOnOtherSubnetsDoNotHideALoss) {
-    members.push_back({PublicKey{}, ValidatorIndex{2}, {130, 131, 300, 301, 500, 501}});
+    other_subnet = {2, 2, kSubnetSeats - 2, kSubnetSeats - 2};
     EXPECT_EQ(blocks_to_notice(), 8);
 }
 
@@ -71,7 +69,6 @@ TEST_F(SyncOutcomeTest, LossOfEverySecondMessageIsReportedWithoutInterruption) {
 TEST_F(SyncOutcomeTest, EmptySlotsNeitherCountNorInterrupt) {
     for (int blocks = 1; blocks <= 8; ++blocks) {
         block(false);
-        outcome.expect(slot, members);
         EXPECT_EQ(next_slot(), blocks == 8);
     }
 }
