@@ -110,14 +110,10 @@ groups:
             + on (pair) (max by (pair) (holdfast_check_good{check="protectors"}) == bool 0)
             + on (pair) (max by (pair) (holdfast_check_good{check="beacon_nodes"}) == bool 0), 1)
           or (holdfast:performing == bool 0)
-      # Instances that lost their protectors or beacon nodes while the secondary was on duty. Their misses are not counted.
-      - record: holdfast:stood_in_for
-        expr: |
-          min by (pair, instance) (min_over_time(holdfast_check_good{check=~"protectors|beacon_nodes"}[35m])) == 0
-          and on (pair) max_over_time(holdfast:relieved[35m]) > 0
-      # Duties missed in 30 minutes, as a count and as a fraction of all duties.
+      # Duties that failed at the instance on duty and that the chain lacks, in 30 minutes: as a count and as a fraction of all.
+      # The standby counts the same ones as `off_duty`, and the other two reasons have alerts of their own.
       - record: holdfast:missed_30m
-        expr: sum by (pair, duty) (increase(duty_missed_total[30m]) unless on (pair, instance) holdfast:stood_in_for)
+        expr: sum by (pair, duty) (increase(duty_missed_total{reason!~"off_duty|not_included|suspended"}[30m]))
       - record: holdfast:missed_ratio_30m
         expr: |
           holdfast:missed_30m{duty="attestation"}
@@ -130,11 +126,18 @@ groups:
                              sum by (pair) (increase(vc_published_sync_committee_messages_total[30m])) > 0)
 
       - alert: HoldfastProposalMissed
-        expr: sum by (pair) (holdfast:missed_30m{duty="block-proposal"}) > 0
+        # HoldfastBlockOrphaned reports a published block, which the standby counts an epoch later.
+        expr: |
+          sum by (pair) (
+            increase(duty_missed_total{duty=~"block-proposal|execution-payload-envelope"}[30m])
+            unless (
+              duty_missed_total{duty="block-proposal", reason=~"off_duty|not_included"}
+              and on (pair) increase(vc_included_blocks_total{result="orphaned"}[45m]) > 0)
+          ) > 0
         labels: {severity: critical}
         annotations:
           summary: "A block proposal was missed."
-          description: "Find the slot and the reason on the status page or in the log of the instance on duty."
+          description: "The chain lacks a block or its payload. The status page has the slot and the reason."
           runbook: "operate/alerts.md#holdfastproposalmissed"
       - alert: HoldfastBlockOrphaned
         expr: sum by (pair) (increase(vc_included_blocks_total{result="orphaned"}[30m])) > 0
@@ -163,7 +166,6 @@ groups:
           description: "Its operator should check its log, clock and network, and that it has all key shares."
           runbook: "operate/alerts.md#holdfastdistributedlowparticipation"
       - alert: HoldfastDutiesMissed
-        # After a failover, one instance may report as missed a duty that the other performed.
         # This alert and the next two need a minimum count, which matters with few validators. increase() extrapolates,
         # so "> 2.5" means three.
         expr: |

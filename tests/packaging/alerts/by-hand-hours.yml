@@ -15,9 +15,28 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: "A block proposal was missed."
-              description: "Find the slot and the reason on the status page or in the log of the instance on duty."
+              description: "The chain lacks a block or its payload. The status page has the slot and the reason."
               runbook: "operate/alerts.md#holdfastproposalmissed"
       - {eval_time: 50m, alertname: HoldfastProposalMissed}
+
+  - name: each lost block or payload fires one alert, also after a failover and while no instance was on duty
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_check_good{pair="failover", instance="primary", check="beacon_nodes"}', values: '1 0 0 1x37'}
+      - {series: 'duty_missed_total{pair="failover", instance="primary", duty="block-proposal", reason="no_block"}', values: '0x10 1x30'}
+      - {series: 'duty_missed_total{pair="nobody", instance="secondary", duty="block-proposal", reason="off_duty"}', values: '0x10 1x30'}
+      - {series: 'duty_missed_total{pair="payload", instance="primary", duty="execution-payload-envelope", reason="not_included"}', values: '0x10 1x30'}
+      - {series: 'vc_included_blocks_total{pair="orphan", instance="primary", result="orphaned"}', values: '0x10 1x30'}
+      - {series: 'duty_missed_total{pair="orphan", instance="primary", duty="block-proposal", reason="not_included"}', values: '0x10 1x30'}
+      - {series: 'duty_missed_total{pair="orphan", instance="secondary", duty="block-proposal", reason="off_duty"}', values: '0x17 1x23'}
+    promql_expr_test:
+      - expr: count by (pair, alertname) (ALERTS{alertstate="firing", alertname=~"HoldfastProposalMissed|HoldfastBlockOrphaned"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{pair="failover", alertname="HoldfastProposalMissed"}', value: 1}
+          - {labels: '{pair="nobody", alertname="HoldfastProposalMissed"}', value: 1}
+          - {labels: '{pair="payload", alertname="HoldfastProposalMissed"}', value: 1}
+          - {labels: '{pair="orphan", alertname="HoldfastBlockOrphaned"}', value: 1}
 
   - name: an orphaned block fires for half an hour
     interval: 1m
@@ -100,9 +119,9 @@ tests:
       - series: 'holdfast_check_good{job="holdfast", instance="secondary", check="protectors"}'
         values: '1x120'
       - series: 'duty_missed_total{job="holdfast", instance="primary", duty="attestation", reason="no_quorum"}'
-        values: '0x10 0+40x109'
+        values: '0x120'
       - series: 'duty_missed_total{job="holdfast", instance="primary", duty="block-proposal", reason="no_quorum"}'
-        values: '0x10 0+1x109'
+        values: '0x120'
       - series: 'vc_published_attestations_total{job="holdfast", instance="secondary"}'
         values: '0x10 0+40x109'
       - series: 'holdfast_problem{job="holdfast", instance="primary", alert="HoldfastNoQuorum", code="isolated", severity="critical"}'
