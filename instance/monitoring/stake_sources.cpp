@@ -65,6 +65,7 @@ ValidatorPages::Sources stake_sources(const StakeDependencies& deps) {
         return build_validator_rows(*deps.engine(), deps.registry, deps.nodes()->spec(), epoch, std::move(pause));
     };
     sources.settings = [deps](const PublicKey& key) { return deps.registry.find(key); };
+    sources.outcomes = [deps](ValidatorIndex index) { return deps.engine()->outcomes_of(index); };
     sources.income = deps.income;
     sources.urgent = [deps] { return deps.engine() != nullptr && deps.engine()->in_haste(); };
     sources.queues = [deps](QueueRequest request) { return deps.queues.get(std::move(request)); };
