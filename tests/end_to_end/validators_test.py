@@ -96,7 +96,7 @@ class Validators(RigTest):
         customer.write_text("# a customer\n" + f"{self.keys[int(index)]}\n" * 2000)
 
         def reported() -> dict[str, Any] | None:
-            report: dict[str, Any] = json.loads(self.primary.must("report", "--json", "--from", "2000-01-01", "--validators-file", customer))
+            report: dict[str, Any] = json.loads(self.primary.must("report", "--json", "--from", "2000-01-01", "--validators-file", str(customer)))
             return report if slot in [block["slot"] for block in report["blocks"]] else None
         report = wait_until(reported, 3 * TIMEOUT, "the proposal's epoch to be complete")
         self.assertEqual([index], [row["index"] for row in report["validators"]])
