@@ -27,10 +27,6 @@ constexpr std::size_t kSmallBatch = 1000;
 constexpr Duration kLastWriteLimit = std::chrono::seconds{1};
 constexpr Duration kValidatorHistoryLimit = std::chrono::seconds{5};
 constexpr Duration kReportRenderLimit = std::chrono::seconds{110};
-// Recording must not fall behind a queue of readers.
-constexpr std::size_t kRecordingUrgency = 0;
-constexpr std::size_t kValidatorHistoryUrgency = 1;
-constexpr std::size_t kReportUrgency = 2;
 
 // These two search the list of requested validators once for every validator of the network.
 bool is_slow_with_long_lists(const beacon::NodeState& node) {
@@ -101,7 +97,7 @@ Earnings::Earnings(Dependencies deps, std::string path, Duration keep)
       calendar_{slots_.genesis(), slot_duration_, slots_per_epoch_},
       file_{std::move(path), deps_.nodes.genesis().validators_root, calendar_.epochs_in(keep), calendar_},
       schedule_{slots_per_epoch_, calendar_.epochs_in(keep)},
-      disk_{deps_.clock, deps_.threads} {}
+      disk_{deps_.executor, deps_.clock, deps_.threads} {}
 
 const Earnings::Observed& Earnings::observed_for(Epoch epoch) const {
     const auto found = observed_.find(epoch);
@@ -135,7 +131,7 @@ RewardsFetcher Earnings::fetcher_for(std::size_t node) {
 
 template <class Work>
 Task<Result<void>> Earnings::write(Work work) {
-    const Result<void> written = co_await disk_.run(std::move(work), std::nullopt, kRecordingUrgency);
+    const Result<void> written = co_await disk_.run(std::move(work));
     if (written) {
         if (no_file_.on_success()) log_info("Income is being recorded again");
     } else if (no_file_.on_failure(written.error().message, deps_.clock.steady())) {
@@ -185,7 +181,7 @@ Task<void> Earnings::store_outcomes() {
 // Even without results, this waits for a write that is under way.
 Task<void> Earnings::stop() {
     auto add = [file = file_, batch = outcomes_.take()] { return file.add_outcomes(batch); };
-    const Result<void> written = co_await disk_.run(std::move(add), kLastWriteLimit, kRecordingUrgency);
+    const Result<void> written = co_await disk_.run_within(kLastWriteLimit, std::move(add));
     if (!written) log_info("Stopping without saving the latest history: {}", written.error().message);
 }
 
@@ -397,7 +393,7 @@ void Earnings::log_outcome(const FetchJob& job, const Result<void>& outcome) {
 
 Task<void> Earnings::update_last_day() {
     auto read = [file = file_, last = schedule_.last_epoch(now())] { return file.period({.newest = last}); };
-    const Result<std::optional<Period>> period = co_await disk_.run(std::move(read), std::nullopt, kRecordingUrgency);
+    const Result<std::optional<Period>> period = co_await disk_.run(std::move(read));
     last_day_ = period && period.value() ? std::optional{summary_of(*period.value())} : std::nullopt;
     set_times(last_day_, calendar_);
 }
@@ -406,7 +402,7 @@ std::optional<IncomeSummary> Earnings::last_day() const { return last_day_; }
 
 Task<Result<ValidatorIncome>> Earnings::of_validator(ValidatorIndex validator) {
     auto read = [file = file_, validator, last = schedule_.last_epoch(now())] { return file.of_validator(validator, last); };
-    Result<ValidatorIncome> income = co_await disk_.run(std::move(read), kValidatorHistoryLimit, kValidatorHistoryUrgency);
+    Result<ValidatorIncome> income = co_await disk_.run_within(kValidatorHistoryLimit, std::move(read));
     if (income) {
         set_times(income.value().last_day, calendar_);
         set_times(income.value().all, calendar_);
@@ -429,12 +425,11 @@ Task<net::HttpResponse> Earnings::answer(net::ServerRequest request) {
         if (!complaint.why().empty()) report.error = complaint.why();
     }
     auto render = [file = file_, wanted = std::move(query).value(), report] { return render_report(file, wanted, report); };
-    Result<net::HttpResponse> response = co_await disk_.run(std::move(render), kReportRenderLimit, kReportUrgency);
+    Result<net::HttpResponse> response = co_await disk_.run_within(kReportRenderLimit, std::move(render));
     if (response) co_return std::move(response).value();
     const ErrorCode code = response.error().code;
     if (code == ErrorCode::kInvalidArgument) co_return net::make_error(400, response.error().message);
-    const bool busy = code == ErrorCode::kTimeout || code == ErrorCode::kUnavailable;
-    co_return net::make_error(busy ? 503 : 500, response.error().message);
+    co_return net::make_error(code == ErrorCode::kTimeout ? 503 : 500, response.error().message);
 }
 
 }  // namespace holdfast::instance

@@ -34,6 +34,7 @@ namespace holdfast::instance {
 class Earnings final : public IncomeSource {
 public:
     struct Dependencies {
+        Executor executor;
         Clock& clock;
         beacon::BeaconNodes& nodes;  // connected
         std::function<const validator::ValidatorSet&()> validators;

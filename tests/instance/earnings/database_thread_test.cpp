@@ -29,7 +29,9 @@ protected:
             shared->responds.acquire();
             return ++shared->writes;
         };
-        Result<int> result = co_await thread->run(std::move(work), limit, 0);
+        Task<Result<int>> task = limit ? thread->run_within(*limit, std::move(work)) : thread->run(std::move(work));
+        Result<int> result = co_await std::move(task);
+        if (!limit) place_of_write = result.value();
         results.push_back(std::move(result));
     }
     void hang() {
@@ -42,8 +44,9 @@ protected:
     VirtualTime time{io};
     VirtualClock clock{time};
     std::shared_ptr<Disk> disk{std::make_shared<Disk>()};
-    std::optional<DatabaseThread> thread{std::in_place, clock, 1};
+    std::optional<DatabaseThread> thread{std::in_place, io.get_executor(), clock, 1};
     std::vector<Result<int>> results;
+    int place_of_write{0};
     TaskGroup tasks{io.get_executor()};
 };
 
@@ -59,6 +62,17 @@ TEST_F(DatabaseThreadTest, AReadTimesOut_AndIsSkippedWhenTheDiskReturns) {
     io.restart();
     while (results.size() < 3) io.run_one();
     EXPECT_EQ(disk->writes, 2);
+}
+
+TEST_F(DatabaseThreadTest, RecordingWaitsForAtMostOneRequest) {
+    for (int i = 0; i < 3; ++i) tasks.spawn("read", write(std::chrono::seconds{5}));
+    time.advance(std::chrono::milliseconds{1});
+    hang();
+    disk->responds.release(4);
+    const auto guard = boost::asio::make_work_guard(io);
+    io.restart();
+    while (results.size() < 4) io.run_one();
+    EXPECT_EQ(place_of_write, 2);
 }
 
 TEST_F(DatabaseThreadTest, AStopDoesNotWaitForTheDisk) {
