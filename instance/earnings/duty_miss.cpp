@@ -17,7 +17,8 @@ DutyMiss to_miss(const duties::DutyOutcome& outcome, Epoch epoch) {
             std::string{duties::to_string(outcome.kind)},
             std::string{outcome.reason ? duties::code_of(*outcome.reason) : ""},
             shortened(outcome.detail, kDetailBytesMax),
-            outcome.validators};
+            outcome.validators,
+            outcome.validators.empty() ? outcome.count : 0};
 }
 
 std::string reason_text(std::string_view reason) {

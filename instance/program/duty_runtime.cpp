@@ -121,6 +121,7 @@ void DutyRuntime::add_observers(validator::EngineHooks& hooks) {
     hooks.on_outcome = [this](const duties::DutyOutcome& outcome) {
         context_.engine_metrics.on_outcome(outcome);
         context_.notifications.on_outcome(outcome);
+        if (earnings_) earnings_->on_outcome(outcome);
     };
     hooks.on_event = [this](const beacon::NodeEventAt& at, const std::optional<Duration>& into_slot) {
         context_.engine_metrics.on_event(at, into_slot);
@@ -162,10 +163,6 @@ void DutyRuntime::add_earnings(validator::EngineHooks& hooks) {
     earnings_ = std::make_unique<Earnings>(std::move(deps), context_.settings.data_dir + "/earnings.sqlite",
                                            std::chrono::days{static_cast<int>(context_.settings.history)});
     hooks.on_votes = [this](const validator::EpochParticipation& votes) { earnings_->on_participation(votes); };
-    hooks.on_outcome = [this, others = std::move(hooks.on_outcome)](const duties::DutyOutcome& outcome) {
-        if (others) others(outcome);
-        earnings_->on_outcome(outcome);
-    };
 }
 
 }  // namespace holdfast::instance

@@ -207,7 +207,7 @@ Task<net::HttpResponse> ValidatorPages::answer_detail(std::string id, std::strin
     ValidatorDetail detail{*found.value(), sources_.settings(found.value()->key)};
     IncomeSource* const income = sources_.income();
     const std::optional<ValidatorIndex> index = detail.row.index();
-    if (index && sources_.outcomes) detail.recent = sources_.outcomes(*index);
+    if (index) detail.recent = sources_.outcomes(*index);
     std::erase_if(detail.recent, [now = context.slot()](const duties::DutyOutcome& outcome) { return outcome.slot > now; });
     if (!index) {
         detail.history_problem = "There is no history without a validator index.";

@@ -177,6 +177,15 @@ TEST_F(EarningsFileTest, ARewardRemovesAMissThatWasJudgedTooEarly) {
     EXPECT_EQ(period.validators.at(0).proposed, 1U);
 }
 
+TEST_F(EarningsFileTest, MissesWithoutValidatorsAreCounted) {
+    ASSERT_TRUE(file.add_keys(Epoch{10}, keys));
+    duties::DutyOutcome aggregates = missed(325, duties::DutyKind::kAggregation, {});
+    aggregates.count = 3;
+    ASSERT_TRUE(file.add_outcomes({aggregates, aggregates}));
+    EXPECT_EQ(read(10, 1).miss_counts.at({"attestation-aggregation", "no_quorum"}), 3U);
+    EXPECT_EQ(duties_of(10, 10, 10).misses.at(0).unnamed, 3U);
+}
+
 TEST_F(EarningsFileTest, AnOutageTakesAboutTwoBytesForEachMiss) {
     ASSERT_TRUE(file.add_keys(Epoch{10}, keys));
     const std::uintmax_t empty = std::filesystem::file_size(path);

@@ -140,8 +140,8 @@ protected:
     }
     void start(const std::string& name = "earnings.sqlite") {
         auto validators = [this]() -> const validator::ValidatorSet& { return set; };
-        earnings = std::make_unique<Earnings>(Earnings::Dependencies{io.get_executor(), clock, *nodes, validators, 0}, directory / name,
-                                              std::chrono::hours{24});
+        earnings = std::make_unique<Earnings>(Earnings::Dependencies{io.get_executor(), clock, *nodes, validators, 0},
+                                              directory / name, std::chrono::hours{24});
         recording = std::make_unique<TaskGroup>(io.get_executor());
         recording->spawn("earnings", earnings->run());
         recording->spawn("outcomes", earnings->store_outcomes());
