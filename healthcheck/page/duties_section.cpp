@@ -254,6 +254,11 @@ void write_slots(Html& html, const StatusDocument& status) {
         html.element("p", {{"class", "said"}, {"id", "said"}, {"data-own", ""}, {"role", "status"}}, "");
         write_legend(html);
         write_missed(html, status);
+        if (!status.has_earnings) return;
+        html.element("p", {{"class", "faint"}}, [&] {
+            html.element("a", {{"href", "earnings?form=page&days=1#missed"}}, "Earlier missed duties");
+            html.text(", also from before a restart, are in the history.");
+        });
     });
 }
 

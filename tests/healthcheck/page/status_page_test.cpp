@@ -73,6 +73,7 @@ TEST(StatusPage, ReasonsAreFormattedForDisplay) {
     EXPECT_THAT(text, Not(HasSubstr("Earnings")));
     status.has_earnings = true;
     EXPECT_THAT(text_of(status), HasSubstr("Earnings"));
+    EXPECT_THAT(text_of(status), HasSubstr("Earlier missed duties"));
 }
 
 TEST(StatusPage, TheStakeFollowsTheHeadline) {
