@@ -37,6 +37,7 @@ std::shared_ptr<signing::RemoteSigner> make_signer(const Executor& executor, Clo
 void use_hooks(signing::RemoteSignerPoolOptions& options, SignerHooks hooks) {
     options.chain = std::move(hooks.chain);
     options.may_probe = std::move(hooks.may_probe);
+    options.is_suspended = std::move(hooks.is_suspended);
     options.is_active = std::move(hooks.is_active);
 }
 

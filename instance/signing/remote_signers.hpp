@@ -41,6 +41,7 @@ using KeyFilter = std::function<bool(const PublicKey&)>;
 struct SignerHooks {
     ChainSource chain;
     KeyFilter may_probe;
+    KeyFilter is_suspended;
     KeyFilter is_active;
 };
 

@@ -108,6 +108,10 @@ SignerHooks SignerStack::signer_hooks() {
         return signing::SignedChain{nodes.spec(), nodes.genesis(), nodes.types()};
     };
     hooks.may_probe = [this](const PublicKey& key) { return deps_.registry.may_sign(key); };
+    hooks.is_suspended = [this](const PublicKey& key) {
+        const validator::Engine* engine = deps_.connections.engine;
+        return engine == nullptr || engine->safety() == nullptr || !engine->safety()->allows(deps_.registry.validator_key(key));
+    };
     hooks.is_active = [this](const PublicKey& key) {
         const validator::Engine* engine = deps_.connections.engine;
         if (engine == nullptr || !engine->validators().known()) return true;

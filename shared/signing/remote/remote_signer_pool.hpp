@@ -42,6 +42,8 @@ struct RemoteSignerPoolOptions {
     std::function<std::optional<SignedChain>()> chain{};
     // Keys that may be used for probes: test signatures that show whether a signer works. Empty: no probes.
     std::function<bool(const PublicKey&)> may_probe{};
+    // Keys for which no probe repeats a block or attestation, because a halt or a wait has stopped them. Empty: none.
+    std::function<bool(const PublicKey&)> is_suspended{};
     // Whether the key's validator has duties. Only then is its absence from the lists a fault. Empty: all have.
     std::function<bool(const PublicKey&)> is_active{};
 };

@@ -191,7 +191,10 @@ Task<Result<void>> RemoteSignerPool::repeat_failed_request(std::size_t index, Re
     const std::optional<RemoteSigner::ApprovedRequest> failed = signer->failed_request();
     if (!failed) co_return success();
     // A key that fails the test signature too is broken itself, and says nothing about the other keys.
-    const auto is_in_use = [this, &failed] { return has(failed->key) && options_.may_probe(failed->key); };
+    const auto is_in_use = [this, &failed] {
+        return has(failed->key) && options_.may_probe(failed->key) &&
+               !(options_.is_suspended && options_.is_suspended(failed->key));
+    };
     bool key_works = probed_keys_[index] == failed->key;
     if (!key_works && is_in_use()) {
         const Result<Signature> test =

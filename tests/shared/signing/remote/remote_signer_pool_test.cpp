@@ -434,6 +434,17 @@ TEST_F(SignerMonitoringTest, FailedRequestOfADeletedKey_IsNotRepeated) {
     EXPECT_FALSE(one.signer.counts.contains("ATTESTATION 200"));
 }
 
+TEST_F(SignerMonitoringTest, FailedRequestOfAHaltedKey_IsNotRepeated) {
+    One& one = add(0, 2);
+    options.is_suspended = [](const PublicKey&) { return true; };
+    open();
+    one.instead = fail_attestations_with(500);
+    EXPECT_FALSE(run(pool->sign_approved(attestation({pool->keys().front()}))).has_value());
+    one.instead = nullptr;
+    EXPECT_EQ(lost_after_examining(), 0U);
+    EXPECT_FALSE(one.signer.counts.contains("ATTESTATION 200"));
+}
+
 TEST_F(SignerMonitoringTest, FailedRequestOfABrokenKey_LeavesTheSignerUsable) {
     One& one = add(0, 3);
     open();
