@@ -79,12 +79,6 @@ bool is_still_due(const UpcomingSlot& coming, const SlotOutcome& outcome) {
     return (coming.attestations > 0 && outcome.attested + outcome.waiting == 0) || (coming.block && !outcome.block_done);
 }
 
-Epoch first_epoch_in_grid(const StatusDocument& status) {
-    const Epoch now = status.epoch.value_or(Epoch{});
-    const Epoch first = status.slots.empty() ? now : std::min(now, status.slots.back().epoch);
-    return now - first > kEpochsBefore ? now - kEpochsBefore : first;
-}
-
 class SlotGrid {
 public:
     explicit SlotGrid(const StatusDocument& status) : status_{status} {
@@ -97,7 +91,9 @@ public:
 
     void write(Html& html) const {
         const Epoch now = *status_.epoch;
-        const Epoch first = first_epoch_in_grid(status_);
+        Epoch first = now;
+        if (!status_.slots.empty()) first = std::min(first, status_.slots.back().epoch);
+        if (now - first > kEpochsBefore) first = now - kEpochsBefore;
         Epoch last = now;
         if (!status_.coming.empty()) last = std::max(last, Epoch{status_.coming.back().slot.value / status_.slots_per_epoch});
         html.element("table", {{"class", "slots"}, {"role", "grid"}, {"aria-labelledby", "slots"}}, [&] {
@@ -164,11 +160,7 @@ void write_missed(Html& html, const StatusDocument& status) {
     if (unknown > 0) {
         html.element("p", {{"class", "faint"}}, "The results of " + page::count_text(unknown, "slot") + " are unknown.");
     } else if (sums.empty() && !status.awake.empty()) {
-        const Slot start = status.awake.front().first;
-        const bool has_all = start.value <= first_epoch_in_grid(status).value * status.slots_per_epoch;
-        html.element(
-            "p", {{"class", "faint"}},
-            has_all ? "Nothing was missed in these slots." : "Nothing was missed since slot " + to_string(start) + ".");
+        html.element("p", {{"class", "faint"}}, "Nothing was missed since slot " + to_string(status.awake.front().first) + ".");
     }
     if (sums.empty()) return;
     html.element("details", {}, [&] {
