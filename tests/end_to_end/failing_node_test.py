@@ -251,5 +251,5 @@ class LastSlots(RigTest):
             self.chain.faults(0, path_latency_ms={"validator/blocks": 60_000})
             self.chain.time.wait_slot(slot, 0.9)
             self.chain.faults(0)
-        self.chain.time.wait_slot(slots[-1] + 2)
+        self.chain.time.wait_slot(slots[-1] + 3)  # a lost block is final after two more
         self.assertRegex(self.primary.metrics(), rf'duty_missed_total{{duty="block-proposal",reason="no_block"}} {len(slots)}\b')

@@ -58,5 +58,6 @@ class UnknownFork(RigTest):
         self.primary.wait_for(lambda health: not health["healthy"], TIMEOUT, "to report itself unhealthy")
         self.assertIn(f"on fork heze since epoch {FORK}", check_of(self.primary.health(), "forks")["detail"])
         self.assertEqual(0, self.after(first + 1).included)
+        self.chain.time.wait_slot(first + self.chain.time.slots_per_epoch + 4)  # until the first miss is final
         missed = 'duty_missed_total{duty="attestation",reason="unknown_fork"}'
         self.assertRegex(self.primary.metrics(), missed.replace("{", r"\{").replace("}", r"\}") + " [1-9]")

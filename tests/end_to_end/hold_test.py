@@ -144,7 +144,7 @@ class InvalidMajority(SplitTest):
         self.assertEqual((self.pair.holder(), self.primary.ask("/healthz")[0]), (self.primary, 200))
         self.assertLessEqual({check["name"] for check in self.primary.health()["checks"] if not check["ok"]}, {"chain_split", "standby"})
         self.assertIn('holdfast_check_good{check="chain_split"} 0', self.primary.metrics())
-        self.assertRegex(self.primary.metrics(), r'duty_missed_total{duty="attestation",reason="chain_split"} [1-9]')
+        self.assertIn("chain_split", self.primary.status()["outcome"]["missed"])
         self.assert_both_report(f"primary \\(Lighthouse at {self.chain.nodes[0]}\\) lost 2. % .* slot {START + 12}, "
                                 f"where secondary \\(Teku at {self.chain.nodes[1]}\\).*accept-branch.*The holding instance is the primary")
         self.assertIn("primary has one. If this machine's beacon node is the correct one, accept nothing",
@@ -158,6 +158,7 @@ class InvalidMajority(SplitTest):
         self.chain.faults(0)
         self.assert_held(32, 54)
         self.assertEqual(hold_of(self.primary), "none")
+        self.assertRegex(self.primary.metrics(), r'duty_missed_total{duty="attestation",reason="chain_split"} [1-9]')
         self.until(56)  # an all-clear needs 20 s of evidence
         self.assertEqual(self.notified(), ["critical", "info"])
         self.assertIn('holdfast_check_good{check="chain_split"} 1', self.primary.metrics())
@@ -695,7 +696,8 @@ class OrdinaryFaults(SplitTest):
         cluster = {"holdfast-cluster": self.primary.health()["configuration"]["cluster"]}
         before = block_requests()
         self.until(8)
-        self.assertEqual((block_requests(), heartbeat(), hold_of(self.primary)), (before, {"head"}, "none"))
+        # The standby's record of duties reads each of the six blocks once.
+        self.assertEqual((block_requests(), heartbeat(), hold_of(self.primary)), (before + 6, {"head"}, "none"))
         self.chain.faults(1, down=True)
         self.until(9)
         self.assertEqual(heartbeat(), set())
