@@ -15,6 +15,8 @@ namespace {
 
 namespace schema = ethereum::schema;
 
+constexpr std::uint64_t kStuckEpochsMax = 4;
+
 bool bit(const std::vector<std::uint8_t>& bits, std::uint64_t place) {
     return place / 8 < bits.size() && (bits[place / 8] & (1U << (place % 8))) != 0;
 }
@@ -168,7 +170,6 @@ void InclusionBook::on_block(const Root& root, const beacon::ChainBlock& block) 
 
 // A head that has not passed the slot shows nothing about it: the nodes may be stuck.
 bool InclusionBook::settled(Slot slot, Slot now) const {
-    constexpr std::uint64_t kStuckEpochsMax = 4;
     const Slot over = slot + slots_per_epoch_ + settle_slots_;
     if (now <= over) return false;
     return head() == nullptr || head()->slot > slot || now > over + kStuckEpochsMax * slots_per_epoch_;
@@ -371,6 +372,9 @@ std::optional<EpochParticipation> InclusionBook::count_votes(Slot now) {
     if (tallies_.empty()) return std::nullopt;
     Tally& tally = tallies_.begin()->second;
     if (!settled(tally.next, now)) return std::nullopt;
+    // The nodes may have failed between announcing their head and serving it.
+    const bool lacks_head = head() != nullptr && !blocks_.contains(head()->root);
+    if (lacks_head && now <= tally.next + (kStuckEpochsMax + 1) * slots_per_epoch_) return std::nullopt;
     count_slot(tally.next, tally);
     tally.next = tally.next + 1;
     if (epoch_of(tally.next) == tally.sum.epoch) return std::nullopt;

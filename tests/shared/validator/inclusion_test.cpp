@@ -116,11 +116,11 @@ protected:
         }
         book.on_head(0, root_of(98), Slot{98});
     }
-    EpochParticipation counted() {
+    EpochParticipation counted(Slot now = Slot{98}) {
         std::optional<EpochParticipation> sum;
         for (int slot = 0; slot < 8; ++slot) {
             EXPECT_FALSE(sum) << "it has eight slots";
-            sum = book.count_votes(Slot{98});
+            sum = book.count_votes(now);
         }
         EXPECT_TRUE(sum);
         return sum.value_or(EpochParticipation{});
@@ -148,7 +148,8 @@ TEST_P(ParticipationTest, WithoutABlock_ThatSlotIsLeftOut) {
     EXPECT_FALSE(book.missing_block()) << "no head is known";
     book.on_head(0, root_of(98), Slot{98});
     EXPECT_EQ(book.missing_block(), root_of(98)) << "needed, though nothing was published here";
-    const EpochParticipation epoch = counted();
+    for (int slot = 0; slot < 8; ++slot) EXPECT_FALSE(book.count_votes(Slot{98})) << "the head may still be served";
+    const EpochParticipation epoch = counted(Slot{128});
     EXPECT_EQ(epoch.slots, 0U);
     EXPECT_EQ(epoch.ours.due, 0U);
 }
