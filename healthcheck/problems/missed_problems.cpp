@@ -75,6 +75,9 @@ private:
             using enum duties::MissedReason;
             if (sum.reason == kNotIncluded)
                 return sum.duty != duties::DutyKind::kProposal && sum.duty != duties::DutyKind::kEnvelope;
+            // A node that lags does not see the block to attest to. `duty_keeps_failing` reports that if it lasts.
+            if (sum.duty == duties::DutyKind::kPayloadAttestation && (sum.reason == kNotSigned || sum.reason == kTooFewNodes))
+                return true;
             return sum.reason == kNotAdoptable || sum.reason == kSuspended || sum.reason == kOffDuty;
         });
         if (sums.empty()) return;

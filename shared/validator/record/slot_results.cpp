@@ -324,7 +324,7 @@ void SlotRecord::count_attempts(const RecordContext& context) {
     const bool failed_at_node =
         failure != nullptr && (failure->reason == MissedReason::kNoBlock || failure->reason == MissedReason::kPublishFailed);
     const bool is_lost = context.has_dv_peers ? block_is_missing() : !block_is_in_chain();
-    figures_.block_lost = block_never_seen_ || (failed_at_node && is_lost);
+    figures_.block_lost = (block_never_seen_ || failed_at_node) && is_lost;
 }
 
 void SlotRecord::count_sync_messages() {

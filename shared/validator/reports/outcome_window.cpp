@@ -241,8 +241,8 @@ std::span<const SlotFigures> OutcomeWindow::trim(std::span<const SlotFigures> sl
 }
 
 // A total loss needs less evidence than a share: the slots since the last one of which anything was included.
-std::string OutcomeWindow::total_loss(std::span<const SlotFigures> window, Slot& last) const {
-    std::size_t slots = 0;
+std::string OutcomeWindow::total_loss(std::span<const SlotFigures> slots, Slot& last) const {
+    std::size_t lossy = 0;
     std::size_t attestations = 0;
     std::size_t blocks = 0;
     std::size_t score = 0;
@@ -250,19 +250,19 @@ std::string OutcomeWindow::total_loss(std::span<const SlotFigures> window, Slot&
     // However few of the others' attestations are included, a whole window without one of ours is no chance.
     const bool none_in_window =
         figure_ && figure_->included == 0 && figure_->network_included > 0 && figure_->due >= kDueMin && is_whole();
-    for (auto entry = window.rbegin(); entry != window.rend() && entry->included + entry->done_by_others == 0; ++entry) {
+    for (auto entry = slots.rbegin(); entry != slots.rend() && entry->included + entry->done_by_others == 0; ++entry) {
         const SlotFigures& chain = *entry;
         const std::size_t missing = none_in_window || network_is_included(chain) ? chain.published : 0;
         if (missing == 0 && !chain.block_lost) continue;
-        if (slots++ == 0) newest = chain.slot;
+        if (lossy++ == 0) newest = chain.slot;
         attestations += missing;
         blocks += chain.block_lost ? 1 : 0;
         score += std::min(missing, kCountedMax) * std::min(chain.later_blocks, kCountedMax);
         score += chain.block_lost ? kCountedMax : 0;
     }
-    if (slots < kLossySlotsMin || score < kFailingScore) return {};
+    if (lossy < kLossySlotsMin || score < kFailingScore) return {};
     last = newest;
-    const std::string where = " of the last " + std::to_string(slots) + " slots with duties";
+    const std::string where = " of the last " + std::to_string(lossy) + " slots with duties";
     const std::string missing = count_text(attestations, "attestation");
     if (blocks == 0) return "none of the " + missing + where + " is in a block with the correct target";
     return (attestations == 0 ? "" : missing + " and ") + count_text(blocks, "block") + where + " did not reach the chain";
