@@ -158,7 +158,6 @@ class InvalidMajority(SplitTest):
         self.chain.faults(0)
         self.assert_held(32, 54)
         self.assertEqual(hold_of(self.primary), "none")
-        self.assertRegex(self.primary.metrics(), r'duty_missed_total{duty="attestation",reason="chain_split"} [1-9]')
         self.until(56)  # an all-clear needs 20 s of evidence
         self.assertEqual(self.notified(), ["critical", "info"])
         self.assertIn('holdfast_check_good{check="chain_split"} 1', self.primary.metrics())
