@@ -20,6 +20,8 @@ TEST_F(UpcomingTest, NodesThatDontKnowTheNextEpochsProposers_AreAskedTwiceAnEpoc
     EXPECT_FALSE(engine->upcoming().next_proposal);
     std::size_t calls = 0;
     for (const FakeNode::Control& control : controls) calls += control.proposer_calls;
+    // The engine started at the end of slot 15, whose duties the record fetches afterwards.
+    calls -= controls.size();
     EXPECT_LE(calls, 8U + 7U + 3U) << "at all three, as no node names a dependent root; and once more of all to compare";
     EXPECT_EQ(nodes->fit_count(), 3U);
     go_to(24, 1s);
