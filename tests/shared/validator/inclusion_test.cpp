@@ -206,6 +206,7 @@ TEST_F(InclusionCheckTest, EachBlockIsFetchedOnce) {
         go_to(slot);
         head(slot);
     }
+    go_to(102);
     EXPECT_TRUE(check->book().at(Slot{80}));
     EXPECT_LE(asked(), 22U);
 }
