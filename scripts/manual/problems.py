@@ -50,11 +50,10 @@ def seconds_of(literal: str) -> int:
     return int(found[1]) * SECONDS[found[2] or "s"]
 
 
-def read_problem(fields: dict[str, str]) -> Problem:
+def read_problem(fields: dict[str, str], source: str) -> Problem:
     try:
-        for key in ("name", "event", "alert", "sentence", "action"):
-            string_value(fields[key], "", "")
         texts = {field.name: value_of(fields[field.name]) for field in dataclasses.fields(Problem) if field.name != "delay"}
+        texts |= {key: string_value(fields[key], source, "") for key in ("name", "event", "alert", "sentence", "action")}
         if texts["effect"] not in EFFECTS:
             raise ValueError(f"add {texts['effect']} to EFFECTS in scripts/manual/problems.py")
         return Problem(delay=seconds_of(fields["delay"]), **texts)
@@ -65,7 +64,8 @@ def read_problem(fields: dict[str, str]) -> Problem:
 
 def read_problems() -> list[Problem]:
     defaults = read_defaults()
-    return [read_problem(defaults | row) for row in read_rows(SOURCE.read_text(encoding="utf-8"), "ProblemRow")]
+    source = SOURCE.read_text(encoding="utf-8")
+    return [read_problem(defaults | row, source) for row in read_rows(source, "ProblemRow")]
 
 
 def readable(text: str) -> str:

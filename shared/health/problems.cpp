@@ -11,9 +11,9 @@ using Code = ProblemCode;
 using enum Component;
 using namespace std::chrono_literals;
 
-// Anything that keeps an instance from performing its duties.
 // The instance that finds the problem replaces this with the advice for the reason.
 constexpr std::string_view kAdviceOfReason = "Follow the advice for the most frequent reason of the missed duties.";
+// Anything that keeps an instance from performing its duties.
 constexpr Components kCausesOfLoss{kStop,  kSplit, kSlashing, kMachine, kInstance, kNetwork,
                                    kClock, kNode,  kQuorum,   kSigner,  kFork,     kDuties};
 constexpr Components kCausesOfUnreadiness{kStop, kSplit,  kSlashing, kMachine, kInstance, kNetwork, kClock,
