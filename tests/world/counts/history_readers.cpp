@@ -56,14 +56,16 @@ void read_earnings_row(std::map<std::string_view, std::string> cells, std::strin
     figure.duty = Counted::kProposals;
     figure.due = number("proposals");
     figure.done = number("proposed");
+    if (figure.done) *figure.done -= number("payloads_missed").value_or(0);
     reading.figures.push_back(figure);
 }
 
 void read_proposal(Surface surface, const Json::Value& json, std::uint64_t key, Reading& reading) {
     const std::uint64_t slot = number_in(json, "slot");
-    const bool done = bool_in(json, "proposed");
+    const bool has_block = bool_in(json, "proposed");
+    const bool done = has_block && !bool_in(json, "payload_missed");
     reading.figures.push_back(single_duty(surface, Counted::kProposals, slot, 1, key, done));
-    reading.figures.push_back(single_duty(surface, Counted::kBlocks, slot, 1, key, done || bool_in(json, "payload_missed")));
+    reading.figures.push_back(single_duty(surface, Counted::kBlocks, slot, 1, key, has_block));
 }
 
 // A miss that only the rewards show has no slot.
@@ -83,7 +85,7 @@ void read_totals(const Json::Value& json, Figure figure, Reading& reading) {
     reading.figures.push_back(figure);
     figure.duty = Counted::kProposals;
     figure.due = number_in(json, "proposals");
-    figure.done = number_in(json, "proposed");
+    figure.done = number_in(json, "proposed") - number_in(json, "payloads_missed");
     reading.figures.push_back(figure);
 }
 
