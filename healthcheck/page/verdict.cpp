@@ -237,7 +237,7 @@ std::string redundancy_problem(Redundancy redundancy, const std::string& instanc
 // Whether the state of signing here allows no conclusion about the validators.
 bool is_inconclusive(const StatusDocument& status, SigningState state) {
     using enum SigningState;
-    if (state == kSomeStopped) return status.active_validators == 1 && status.held_back == 0;
+    if (state == kSomeStopped && status.active_validators == 1 && status.held_back == 0) return true;
     if (state == kWorking) {
         return std::ranges::any_of(status.problems, [&status](const Problem& one) {
             // The instance that took over may fare no better.
@@ -249,7 +249,8 @@ bool is_inconclusive(const StatusDocument& status, SigningState state) {
     const auto has = [&status](Code code) { return has_problem(status, code); };
     const bool others_may_sign = status.facts.has_key_shares && !has(Code::kTooFewDvPeers) && !has(Code::kSlashed);
     const bool chain_shows_loss = has(Code::kNotIncluded) || has(Code::kRecurringLosses);
-    return others_may_sign && (state == kStopped || (state == kLosing && !chain_shows_loss));
+    const bool does_not_sign = state == kStopped || state == kSomeStopped || state == kWaiting || state == kSomeWaiting;
+    return others_may_sign && (does_not_sign || (state == kLosing && !chain_shows_loss));
 }
 
 std::optional<HealthSummary> summary_on_standby(const StatusDocument& status) {
