@@ -130,7 +130,18 @@ private:
         if (slot < *status_.slot && (status_.awake.empty() || slot < status_.awake.front().first)) {
             return {"gone", "not known", name + "unknown, because this process was not running"};
         }
+        if (slot >= *status_.slot && !knows_duties_of(Epoch{slot.value / status_.slots_per_epoch}))
+            return {"gone", "not known", name + "what is due is not known yet"};
         return {"none", "", name + "no duty"};
+    }
+
+    // Every active validator attests once in each epoch. Future duties of suspended keys are not listed.
+    [[nodiscard]] bool knows_duties_of(Epoch epoch) const {
+        if (status_.held_back > 0) return false;
+        if (status_.stake && status_.active_validators == 0) return true;
+        if (!status_.coming.empty() && status_.coming.back().slot.value / status_.slots_per_epoch >= epoch.value) return true;
+        return std::ranges::any_of(status_.slots,
+                                   [epoch](const SlotOutcome& one) { return one.epoch == epoch && one.due > 0; });
     }
 };
 

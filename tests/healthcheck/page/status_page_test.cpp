@@ -159,6 +159,8 @@ TEST(StatusPage, SlotsInWhichTheProcessDidNotRunAreUnknown) {
     EXPECT_THAT(html, Not(HasSubstr("Nothing was missed")));
     EXPECT_THAT(html, HasSubstr("title=\"slot 47: no duty\"")) << "the slot is in the future";
     EXPECT_THAT(text_of(html), HasSubstr("did not run in slots 37 to 38, 48 s ago"));
+    status.held_back = 1;
+    EXPECT_THAT(page_of(status).html, HasSubstr("title=\"slot 47: what is due is not known yet\""));
 }
 
 TEST(StatusPage, CurrentSlotIsDueUntilItsAttestationsAndBlockAreReported) {
