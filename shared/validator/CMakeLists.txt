@@ -10,7 +10,8 @@ holdfast_module(validator
         safety/search_progress.cpp safety/checked_approver.cpp
         safety/halt_watch.cpp safety/evidence.cpp safety/evidence_messages.cpp safety/evidence_watch.cpp
         reports/preview_watch.cpp safety/signing_guard.cpp reports/engine_reports.cpp reports/last_duty.cpp validator_watch.cpp
-        record/duty_record.cpp record/duty_recorder.cpp record/findings.cpp record/slot_record.cpp record/slot_results.cpp
+        record/duty_record.cpp record/duty_recorder.cpp record/findings.cpp record/followed_chain.cpp
+        record/slot_record.cpp record/slot_results.cpp
         split/chain_reader.cpp split/hold_file.cpp split/hold_messages.cpp split/hold_rule.cpp split/split_watch.cpp
         split/stake_loss.cpp split/verified_head.cpp
     LINKS health duties protection signing beacon ethereum base PkgConfig::JSONCPP)

@@ -152,6 +152,8 @@ void Engine::count_votes(Slot slot) {
     const std::uint64_t slots_per_epoch = nodes_.spec().slots_per_epoch();
     const Epoch epoch = nodes_.spec().epoch_of(slot);
     if (!hooks_.on_votes || slot.value % slots_per_epoch < slots_per_epoch / 2 || safety_->inclusion().tallied(epoch)) return;
+    // A node that is stuck further back has another shuffling than the chain.
+    if (nodes_.spec().epoch_of(heads_->head_slot().value_or(slot)) + 1 < epoch) return;
     const duties::DutyBook& book = duties_->attester_duties().book();
     if (book.knows(epoch)) safety_->inclusion().tally(epoch, book.all(epoch).duties);
 }
@@ -352,7 +354,8 @@ void Engine::make_duties() {
         DutyRecorder::Sources{validators_, *duties_, safety_->inclusion(), *heads_,
                               options_.peers != nullptr || options_.proposers.behind_middleware, [this] { return gate_open(); },
                               [this] { return split_ && split_->has_young_hold(); }},
-        RecordHooks{hooks_.on_outcome, hooks_.on_inclusion, hooks_.is_unreported}, options_.call_timeout);
+        RecordHooks{hooks_.on_outcome, hooks_.on_inclusion, hooks_.is_unreported, hooks_.on_reorg, hooks_.on_repeated_outcome},
+        options_.call_timeout);
     reports_ = std::make_unique<EngineReports>(
         parts(), quorum_,
         EngineChecks::Parts{clock_, nodes_, *slots_, quorum_, door_, validators_, *duties_, hooks_.clock_trouble},

@@ -72,6 +72,8 @@ struct EngineHooks {
     std::function<void(const InclusionReport&)> on_inclusion;
     // See RecordHooks.
     std::function<bool(Slot)> is_unreported;
+    std::function<void(Slot)> on_reorg;
+    duties::OutcomeObserver on_repeated_outcome;
     // How well all attesters of an epoch did; counted only if somebody wants to know.
     std::function<void(const EpochParticipation&)> on_votes;
     // The duty loop has turned: at least once a second. What feeds the watchdog.

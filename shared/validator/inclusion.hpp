@@ -53,6 +53,7 @@ public:
 
     // For the record of duties: as InclusionBook has it.
     void need_from(std::optional<Slot> slot) { book_.need_from(slot); }
+    void drop_tallies_after(Slot fork) { book_.drop_tallies_after(fork); }
     [[nodiscard]] const InclusionBook& book() const { return book_; }
 
 private:

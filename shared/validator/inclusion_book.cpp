@@ -1,6 +1,7 @@
 #include "shared/validator/inclusion_book.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 #include <numeric>
 #include <span>
@@ -119,6 +120,23 @@ InclusionBook::Branch InclusionBook::branch(Slot down_to) const {
     return branch;
 }
 
+InclusionBook::Branch InclusionBook::public_branch(Slot down_to) const {
+    Branch chain = branch(down_to);
+    const auto hidden = std::ranges::find(chain.blocks, false, &Block::may_be_private) - chain.blocks.begin();
+    chain.blocks.erase(chain.blocks.begin(), chain.blocks.begin() + hidden);
+    chain.roots.erase(chain.roots.begin(), chain.roots.begin() + hidden);
+    return chain;
+}
+
+// On a small network, our validators may be most of a committee.
+bool InclusionBook::shows_network(const Carried& carried) const {
+    std::uint64_t bits = 0;
+    for (const std::uint8_t byte : carried.votes) bits += static_cast<std::uint64_t>(std::popcount(byte));
+    const std::uint64_t votes = bits - std::min<std::uint64_t>(bits, 1);  // the last bit ends the list
+    const auto open = open_.find(carried.slot);
+    return votes > (open == open_.end() ? 0 : open->second.validators.size()) || 2 * votes > carried.members;
+}
+
 std::optional<Root> InclusionBook::Branch::at(Slot slot) const {
     for (std::size_t i = 0; i < blocks.size(); ++i) {
         if (blocks[i]->slot <= slot) return roots[i];
@@ -165,6 +183,9 @@ void InclusionBook::on_block(const Root& root, const beacon::ChainBlock& block) 
         carried.members = length_of(carried.votes);
         known.attestations.push_back(std::move(carried));
     }
+    const auto open = open_.find(known.slot);
+    known.may_be_private = open != open_.end() && open->second.block == root &&
+                           std::ranges::none_of(known.attestations, [this](const Carried& one) { return shows_network(one); });
     blocks_.insert_or_assign(root, std::move(known));
 }
 
@@ -368,6 +389,13 @@ void InclusionBook::tally(Epoch epoch, std::vector<beacon::AttesterDuty> duties)
     last_tally_ = epoch;
 }
 
+void InclusionBook::drop_tallies_after(Slot fork) {
+    std::erase_if(tallies_, [&](const auto& entry) {
+        const auto& [epoch, tally] = entry;
+        return epoch > epoch_of(fork) + 1 || (tally.sum.slots > 0 && tally.next > fork);
+    });
+}
+
 std::optional<EpochParticipation> InclusionBook::count_votes(Slot now) {
     if (tallies_.empty()) return std::nullopt;
     Tally& tally = tallies_.begin()->second;
@@ -463,8 +491,15 @@ bool InclusionBook::was_never_seen(Slot slot) const {
     return own && branch(slot).at(slot).value_or(*own) != *own;
 }
 
+std::map<Slot, Root> InclusionBook::roots() const {
+    const Branch chain = public_branch(Slot{});
+    std::map<Slot, Root> all;
+    for (std::size_t i = 0; i < chain.blocks.size(); ++i) all.emplace(chain.blocks[i]->slot, chain.roots[i]);
+    return all;
+}
+
 std::optional<ChainSlot> InclusionBook::at(Slot slot) const {
-    const Branch chain = branch(slot);
+    const Branch chain = public_branch(slot);
     if (!chain.reaches(slot) || chain.blocks.front()->slot < slot) return std::nullopt;
     ChainSlot found{.head = chain.blocks.front()->slot, .later_blocks = chain.blocks.size() - 1};
     const Block& block = *chain.blocks.back();
@@ -495,7 +530,7 @@ bool InclusionBook::is_reorged_out(const Root& block) const {
 void InclusionBook::find_attestations(Slot slot, std::span<Attester> attesters,
                                       std::span<const ethereum::AttestationData> published_data, CommitteeSizes& sizes,
                                       AttestationEvidence& evidence) const {
-    const Branch chain = branch(first_slot_of(slot));
+    const Branch chain = public_branch(first_slot_of(slot));
     if (!chain.reaches(slot + 1)) return;
     evidence.head = chain.blocks.front()->slot;
     evidence.later_blocks = static_cast<std::size_t>(

@@ -34,6 +34,8 @@ public:
 
     // The record of duties needs the blocks from the epoch of that slot on.
     void need_from(std::optional<Slot> slot) { need_from_ = slot; }
+    // The head and its known ancestors.
+    [[nodiscard]] std::map<Slot, Root> roots() const;
     // Nothing if the head is older, or blocks are missing.
     [[nodiscard]] std::optional<ChainSlot> at(Slot slot) const;
     // Sets what the blocks show of `attesters`, which are ours of that slot, and teaches `sizes` of their epoch. One that has
@@ -63,6 +65,8 @@ public:
     // on. Epochs come in their order; one that was there already is ignored.
     void tally(Epoch epoch, std::vector<beacon::AttesterDuty> duties);
     [[nodiscard]] bool tallied(Epoch epoch) const { return last_tally_ && epoch <= *last_tally_; }
+    // After a reorg back to that slot: drops the epochs whose duties or counted slots are those of the abandoned branch.
+    void drop_tallies_after(Slot fork);
     // Counts the next slot whose time is over, if there is one; with the last one of an epoch its sum is there.
     [[nodiscard]] std::optional<EpochParticipation> count_votes(Slot now);
 
@@ -96,6 +100,7 @@ private:
         std::vector<Carried> attestations;
         std::vector<std::uint8_t> sync_bits;
         bool examined{false};
+        bool may_be_private{false};  // we have published it, and it carries no sign of other validators
         // From Gloas on, of its bid.
         Root payload{};
         Root parent_payload{};
@@ -168,6 +173,9 @@ private:
     void learn_own_sizes(const std::vector<beacon::AttesterDuty>& duties);
     [[nodiscard]] const Head* head() const;
     [[nodiscard]] Branch branch(Slot down_to) const;
+    // Without our newest blocks that may be private: a node that has lost its peers builds them on a branch of its own.
+    [[nodiscard]] Branch public_branch(Slot down_to) const;
+    [[nodiscard]] bool shows_network(const Carried& carried) const;
     void learn_sizes(const Branch& branch, Epoch epoch);
     void learn_sizes(const Branch& branch, Epoch epoch, CommitteeSizes& sizes) const;
     [[nodiscard]] Answer carries(const Carried& carried, const beacon::AttesterDuty& duty) const;

@@ -84,6 +84,17 @@ void DutyRecord::doubt_duties(Epoch epoch) {
     }
 }
 
+void DutyRecord::doubt_duties(Slot slot) {
+    SlotRecord* record = find(slot);
+    if (record == nullptr) return;
+    record->doubt_duties();
+    record->refresh(context_);
+}
+
+void DutyRecord::reopen_after(Slot fork) {
+    for (auto& [slot, record] : slots_) record.reopen_after(fork, context_);
+}
+
 void DutyRecord::explain_unsigned(Slot slot, duties::MissedReason reason) {
     if (SlotRecord* record = find(slot)) record->explain_unsigned(reason);
 }
@@ -118,11 +129,14 @@ FinalResults DutyRecord::update(const InclusionBook& book, const RecordContext& 
         const auto sizes = sizes_.find(epoch_of(slot));
         record.search(book, sizes == sizes_.end() ? nullptr : &sizes->second, context);
         if (!first_included_ && attestations_were_open) look_for_first_included(record, book);
-        record.take_final(context, false, results.outcomes);
+        std::vector<DutyOutcome> decided;
+        record.take_final(context, false, decided);
+        for (DutyOutcome& outcome : decided) record.sort_result(std::move(outcome), results.outcomes, results.repeated);
         record.refresh(context);
-        if (proposal_was_open && record.proposal_final()) record.count_block(true, results.published);
+        if (proposal_was_open && record.proposal_final() && !record.was_reopened(DutyKind::kProposal))
+            record.count_block(true, results.published);
         if (!attestations_were_open || !record.attestations_final()) continue;
-        record.count_attestations(true, results.published);
+        if (!record.was_reopened(DutyKind::kAttestation)) record.count_attestations(true, results.published);
         finishing.insert(epoch_of(slot));
     }
     for (const Epoch epoch : finishing) {
@@ -179,7 +193,7 @@ void DutyRecord::forget() {
         slots_.erase(slots_.begin());
     }
     earlier_attempts_.resize(std::min(earlier_attempts_.size(), kEarlierAttemptsMax));
-    const Epoch first = epoch_of(first_open().value_or(context_.now));
+    const Epoch first = epoch_of(slots_.empty() ? context_.now : slots_.begin()->first);
     sizes_.erase(sizes_.begin(), sizes_.lower_bound(first));
 }
 

@@ -26,8 +26,9 @@ struct ProposalAttempt {
 // What has become final in one update.
 struct FinalResults {
     std::vector<duties::DutyOutcome> outcomes{};
-    InclusionReport published{};                // of what this instance has published
-    std::map<Epoch, InclusionReport> epochs{};  // of all that was due, once a whole epoch is final
+    std::vector<duties::DutyOutcome> repeated{};  // decided again after a reorg; a miss that is new is in `outcomes`
+    InclusionReport published{};                  // of what this instance has published
+    std::map<Epoch, InclusionReport> epochs{};    // of all that was due, once a whole epoch is final
 };
 
 class DutyRecord {
@@ -47,12 +48,14 @@ public:
     void add_due(Slot slot, DueInSlot due);
     void learn_committees(std::span<const beacon::AttesterDuty> attesters);
     void doubt_duties(Epoch epoch);
+    void doubt_duties(Slot slot);
+    void reopen_after(Slot fork);
     void explain_unsigned(Slot slot, duties::MissedReason reason);
     void on_published(const ethereum::AttestationData& data, std::span<const beacon::AttesterDuty> published);
     void on_report(const duties::SlotReport& report, const SlotRecord::LossOf& loss_of, const RecordContext& context);
     void on_report(const duties::DutyReport& report, const RecordContext& context);
 
-    // Call once a slot, after its blocks have been fetched. Each duty is returned once.
+    // Call once a slot, after its blocks have been fetched. Each duty is returned once, unless a reorg reopens it.
     [[nodiscard]] FinalResults update(const InclusionBook& book, const RecordContext& context);
     // At the end of the process: the results that are known, but not final yet.
     [[nodiscard]] std::vector<duties::DutyOutcome> close();

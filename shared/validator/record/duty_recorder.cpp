@@ -134,13 +134,14 @@ void DutyRecorder::update() {
     const Slot current = now();
     if (parts_.nodes.fit_count() == 0) record_.explain_unsigned(current, duties::MissedReason::kTooFewNodes);
     if (sources_.is_holding()) record_.explain_unsigned(current, duties::MissedReason::kChainSplit);
+    follow_chain();
     check_bases();
     for (const auto& [slot, record] : record_.slots()) {
         if (slot == current || (!record.duties_known() && !record.is_final())) add_known_duties(slot);
     }
     const bool was_included = record_.first_included().has_value();
     const FinalResults results = record_.update(sources_.blocks.book(), context());
-    sources_.blocks.need_from(record_.first_open());
+    request_blocks();
     evaluate();
     if (const std::optional<IncludedAttestation>& first = record_.first_included(); first && !was_included) {
         log_info("The first attestation since startup is in the chain: slot {}, {}, included in the block of slot {}",
@@ -148,6 +149,27 @@ void DutyRecorder::update() {
     }
     pass_on(results);
     updated_.notify_all();
+}
+
+void DutyRecorder::follow_chain() {
+    const std::optional<Slot> fork = chain_.follow(sources_.blocks.book().roots());
+    chain_.forget_before(now() - std::min(now().value, DutyRecord::kSlotsKept));
+    if (!fork) return;
+    log_info("The beacon nodes have changed to another branch; the results of duties since slot {} are read again",
+             fork->value);
+    record_.reopen_after(*fork);
+    sources_.blocks.drop_tallies_after(*fork);
+    for (auto& [epoch, basis] : bases_) {
+        if (epoch > parts_.epoch_of(*fork))
+            basis = {.dependent_root = basis.dependent_root, .confirmed = basis.confirmed, .reorged = true};
+    }
+    if (hooks_.on_reorg) hooks_.on_reorg(*fork);
+}
+
+void DutyRecorder::request_blocks() {
+    const std::optional<Slot> open = record_.first_open();
+    const std::optional<Slot> searched = chain_.needed_from();
+    sources_.blocks.need_from(searched && (!open || *searched < *open) ? searched : open);
 }
 
 void DutyRecorder::evaluate() {
@@ -162,6 +184,7 @@ void DutyRecorder::pass_on(const FinalResults& results) const {
         log_outcome(outcome);
         if (hooks_.on_outcome) hooks_.on_outcome(outcome);
     }
+    if (hooks_.on_repeated_outcome) std::ranges::for_each(results.repeated, hooks_.on_repeated_outcome);
     if (hooks_.on_inclusion) hooks_.on_inclusion(results.published);
     for (const auto& [epoch, report] : results.epochs) log_info("Inclusion: {}", describe(epoch, report));
 }
@@ -179,7 +202,8 @@ void DutyRecorder::check_bases() {
     const Epoch first = parts_.epoch_of(record_.slots().begin()->first);
     std::erase_if(bases_, [&](const auto& entry) { return entry.first < first || entry.first > current; });
     for (auto& [epoch, basis] : bases_) {
-        if (epoch == current || basis.confirmed || basis.awaits_fetch || !head_has_reached(epoch + 1)) continue;
+        const bool is_reliable = basis.confirmed && !basis.reorged;
+        if (epoch == current || is_reliable || basis.awaits_fetch || !head_has_reached(epoch + 1)) continue;
         basis.awaits_fetch = true;
         record_.doubt_duties(epoch);
     }
@@ -213,6 +237,9 @@ void DutyRecorder::add_known_duties(Slot slot) {
     const bool has_suspended = suspended_ && suspended_->epoch == epoch;
     add_duties(slot, has_suspended ? &*suspended_ : nullptr, true,
                validators.known() && has_proposers && knows_suspended(epoch));
+    // An epoch's shuffling is fixed once the chain has reached the epoch before it.
+    const bool head_is_too_old = parts_.epoch_of(sources_.heads.head_slot().value_or(slot)) + 1 < epoch;
+    if (!basis->second.confirmed && (head_is_too_old || epoch < parts_.epoch_of(now()))) record_.doubt_duties(slot);
 }
 
 // A validator may be in both sources if it was suspended earlier in the epoch. The record takes it once.
@@ -255,7 +282,7 @@ Task<void> DutyRecorder::fetch_missing() {
             epoch = next == epoch ? std::nullopt : next;
         }
         co_await look_back();
-        sources_.blocks.need_from(record_.first_open());
+        request_blocks();
     }
 }
 

@@ -12,6 +12,7 @@
 #include "shared/validator/inclusion.hpp"
 #include "shared/validator/recent_heads.hpp"
 #include "shared/validator/record/duty_record.hpp"
+#include "shared/validator/record/followed_chain.hpp"
 #include "shared/validator/reports/outcome_window.hpp"
 
 namespace holdfast::validator {
@@ -22,6 +23,10 @@ struct RecordHooks {
     std::function<void(const InclusionReport&)> on_inclusion{};  // of what this instance has published
     // Whether the loss of a block in that slot before the start has yet to be reported. Asked for the last two epochs.
     std::function<bool(Slot)> is_unreported{};
+    // The nodes have left a branch after the block of that slot, so the results that depend on it will be decided again.
+    std::function<void(Slot)> on_reorg{};
+    // Those results, which must not be counted twice. Only a miss that is new goes to `on_outcome`.
+    duties::OutcomeObserver on_repeated_outcome{};
 };
 
 class DutyRecorder {
@@ -71,6 +76,7 @@ private:
     struct Basis {
         std::optional<Root> dependent_root{};
         bool confirmed{false};  // they were taken while the head was in that epoch, or fetched later
+        bool reorged{false};    // that head was on an abandoned branch
         bool awaits_fetch{false};
         std::size_t failed_fetches{0};
     };
@@ -80,6 +86,7 @@ private:
     RecordHooks hooks_;
     Duration call_timeout_;
     DutyRecord record_;
+    FollowedChain chain_;
     OutcomeWindow window_;
     RecordFindings findings_;
     std::map<Epoch, Basis> bases_;
@@ -94,6 +101,8 @@ private:
     [[nodiscard]] bool knows_suspended(Epoch epoch) const;
     Task<void> run();
     void update();
+    void follow_chain();
+    void request_blocks();
     void evaluate();
     void check_bases();
     void add_known_duties(Slot slot);

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -70,6 +71,8 @@ public:
     void add_due(DueInSlot due, Slot now);
     // The duties may be those of another branch. Nothing is judged until the next add_due(), which replaces them.
     void doubt_duties();
+    // The blocks after that slot have left the chain. Results that may depend on them are open again, even final ones.
+    void reopen_after(Slot fork, const RecordContext& context);
     // Why duties without a report were not signed, if the instance was on duty.
     void explain_unsigned(duties::MissedReason reason);
 
@@ -81,6 +84,9 @@ public:
     void search(const InclusionBook& book, CommitteeSizes* sizes, const RecordContext& context);
     // Appends the results that have become final to `results`. With `give_up`, that is all which the chain has decided.
     void take_final(const RecordContext& context, bool give_up, std::vector<duties::DutyOutcome>& results);
+    // Appends a final result to `repeated` as far as it was passed on before a reorg, and the rest to `fresh`.
+    void sort_result(duties::DutyOutcome outcome, std::vector<duties::DutyOutcome>& fresh,
+                     std::vector<duties::DutyOutcome>& repeated) const;
     // Brings summary() and figures() up to date.
     void refresh(const RecordContext& context);
 
@@ -93,6 +99,8 @@ public:
     }
     [[nodiscard]] bool attestations_final() const { return attestations_final_; }
     [[nodiscard]] bool proposal_final() const { return proposal_final_; }
+    // Whether results of that kind were final before a reorg.
+    [[nodiscard]] bool was_reopened(duties::DutyKind kind) const { return (reopened_kinds_ & bit_of(kind)) != 0; }
     [[nodiscard]] const SlotOutcome& summary() const { return summary_; }
     [[nodiscard]] const SlotFigures& figures() const { return figures_; }
     [[nodiscard]] const std::vector<DutyFailure>& failures() const { return failures_; }
@@ -153,6 +161,8 @@ private:
     bool proposal_final_{false};
     bool sync_final_{false};
     bool payload_votes_final_{false};
+    unsigned reopened_kinds_{0};
+    std::set<std::pair<duties::DutyKind, ValidatorIndex>> counted_misses_;  // those that were final before a reorg
     SlotOutcome summary_;
     SlotFigures figures_;
 
@@ -185,6 +195,7 @@ private:
     [[nodiscard]] bool attestations_are_decided() const;
     [[nodiscard]] bool loss_is_decided(const std::optional<ChainSlot>& block, const RecordContext& context) const;
     void summarize(const std::vector<duties::DutyOutcome>& outcomes);
+    void hide_doubtful_duties();
     void count_attempts(const RecordContext& context);
     void count_sync_messages();
 };

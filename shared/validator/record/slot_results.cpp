@@ -227,9 +227,11 @@ bool SlotRecord::attestations_are_decided() const {
 }
 
 // A standby's node may be on a branch of its own for a while, so a standby leaves an early verdict to the instance on duty.
+// It also waits while most slots are empty, as they are on the branch of a minority.
 bool SlotRecord::loss_is_decided(const std::optional<ChainSlot>& block, const RecordContext& context) const {
     if (!block || block->later_blocks < kBlocksToJudge) return false;
-    return performed() || context.on_duty || block->head >= slot_ + slots_per_epoch_ + kBlocksToJudge;
+    if (performed() || context.on_duty) return true;
+    return block->head >= slot_ + slots_per_epoch_ + kBlocksToJudge && 2 * block->later_blocks >= block->head - slot_;
 }
 
 void SlotRecord::take_final(const RecordContext& context, bool give_up, std::vector<DutyOutcome>& results) {
@@ -242,8 +244,9 @@ void SlotRecord::take_final(const RecordContext& context, bool give_up, std::vec
     // Duties that become known later are added until then.
     const bool settled = duties_known() && context.now > slot_ + 1;
     // A block that is in the chain waits for an epoch, in which a reorg may still remove it.
-    const bool proposal_decided = !proposer_ || (block_ && block_->head >= slot_ + slots_per_epoch_ + kBlocksToJudge) ||
-                                  ((block_is_missing() || payload_is_missing()) && loss_is_decided(block_, context));
+    const bool is_buried = block_ && block_->head >= slot_ + slots_per_epoch_ + kBlocksToJudge;
+    const bool is_lost = block_is_missing() || payload_is_missing();
+    const bool proposal_decided = !proposer_ || (is_lost ? loss_is_decided(block_, context) : is_buried);
     Collector collector{*this, std::nullopt};
     const auto finish = [&](bool& is_final, bool decided, auto collect) {
         if (is_final || !(expired || (settled && decided))) return;
@@ -260,6 +263,48 @@ void SlotRecord::take_final(const RecordContext& context, bool give_up, std::vec
     }
 }
 
+void SlotRecord::reopen_after(Slot fork, const RecordContext& context) {
+    const Slot inclusion_end{(slot_.value / slots_per_epoch_ + 2) * slots_per_epoch_};
+    if (state_ == State::kBeforeStart || inclusion_end <= fork + 1) return;
+    Collector collector{*this, std::nullopt};
+    const auto reopen = [&](bool& is_final, auto collect) {
+        if (is_final) (this->*collect)(context, collector);
+        is_final = false;
+        changed_ = true;
+    };
+    const auto stays = [&](const Attester& one) { return one.chain.distance > 0 && slot_ + one.chain.distance <= fork; };
+    if (slot_ > fork || !std::ranges::all_of(attesters_, stays)) {
+        reopen(attestations_final_, &SlotRecord::collect_attestations);
+        for (Attester& attester : attesters_) attester.chain = {};
+        evidence_ = {};
+    }
+    // The next block decides the payload and the sync committee messages.
+    if (slot_ >= fork) {
+        reopen(proposal_final_, &SlotRecord::collect_proposal);
+        reopen(sync_final_, &SlotRecord::collect_sync_messages);
+        block_.reset();
+        next_block_.reset();
+    }
+    for (const DutyOutcome& outcome : collector.take()) {
+        reopened_kinds_ |= bit_of(outcome.kind);
+        if (outcome.result != DutyResult::kMissed) continue;
+        for (const ValidatorIndex validator : outcome.validators) counted_misses_.emplace(outcome.kind, validator);
+    }
+}
+
+void SlotRecord::sort_result(DutyOutcome outcome, std::vector<DutyOutcome>& fresh, std::vector<DutyOutcome>& repeated) const {
+    if (!was_reopened(outcome.kind)) return fresh.push_back(std::move(outcome));
+    if (outcome.result != DutyResult::kMissed) return repeated.push_back(std::move(outcome));
+    for (const bool counted : {false, true}) {
+        DutyOutcome part = outcome;
+        std::erase_if(part.validators, [&](ValidatorIndex one) {
+            return counted_misses_.contains({part.kind, one}) != counted;
+        });
+        part.count = part.validators.size();
+        if (part.count > 0) (counted ? repeated : fresh).push_back(std::move(part));
+    }
+}
+
 void SlotRecord::refresh(const RecordContext& context) {
     // Without the blocks' verdict, a result also depends on the time and on who is on duty.
     const bool awaits_blocks = !attesters_.empty() && !attestations_final_ && (!evidence_.complete_at || in_doubt_);
@@ -267,6 +312,13 @@ void SlotRecord::refresh(const RecordContext& context) {
     summarize(outcomes(context));
     count_attempts(context);
     count_sync_messages();
+    if (in_doubt_) hide_doubtful_duties();
+}
+
+// What this instance has failed to do stays visible.
+void SlotRecord::hide_doubtful_duties() {
+    if (!summary_.missed.empty()) return;
+    summary_ = {.slot = slot_, .epoch = summary_.epoch, .performed = summary_.performed, .duties_known = false};
 }
 
 void SlotRecord::summarize(const std::vector<DutyOutcome>& outcomes) {

@@ -4,6 +4,7 @@
 
 #include "shared/base/random.hpp"
 #include "shared/validator/record/findings.hpp"
+#include "shared/validator/record/followed_chain.hpp"
 #include "shared/validator/reports/outcome_window.hpp"
 #include "tests/shared/validator/recorded_chain.hpp"
 
@@ -139,6 +140,19 @@ TEST_F(DutyRecordTest, ALostBlockIsFinalAfterTwoBlocks_AndAGoodOneAfterAnEpoch) 
     EXPECT_EQ(std::pair(published_blocks.blocks_in_chain, published_blocks.blocks_missing), std::pair(1UL, 1UL));
 }
 
+TEST_F(DutyRecordTest, OurOwnBlocksWithoutVotesAreNoEvidence) {
+    for (int i = 0; i < 3; ++i) {
+        begin_proposal();
+        report(Kind::kProposal);
+        block(kProposer, false);
+        publish();
+        end();
+    }
+    EXPECT_THAT(summary(80).missed, IsEmpty());
+    run(1);
+    EXPECT_THAT(final_results(80, Kind::kEnvelope), ElementsAre("missed not_signed 1"));
+}
+
 TEST_F(DutyRecordTest, ASkippedPayloadIsAFailedProposal) {
     begin_proposal();
     block(kProposer);
@@ -166,6 +180,53 @@ TEST_F(DutyRecordTest, AStandbyWaitsAnEpochWithItsVerdictOnABlock_UnlessItTakesO
     context.on_duty = true;
     run(1);
     EXPECT_THAT(final_results(80, Kind::kProposal), ElementsAre("missed off_duty 1"));
+}
+
+TEST_F(DutyRecordTest, AStandbyGivesNoVerdictOnABlockWhileMostSlotsAreEmpty) {
+    context.on_duty = false;
+    begin_proposal();
+    end();
+    while (slot < Slot{100}) {
+        begin();
+        if (slot.value % 4 == 0) block();
+        end();
+    }
+    EXPECT_THAT(final_results(80, Kind::kProposal), IsEmpty());
+    run(16);
+    EXPECT_THAT(final_results(80, Kind::kProposal), ElementsAre("missed off_duty 1"));
+}
+
+TEST_F(DutyRecordTest, AResultThatIsDecidedAgainAfterAReorgIsNotCountedTwice) {
+    run(1);
+    lose([] {});
+    run(24);
+    record.reopen_after(Slot{80});
+    EXPECT_EQ(record.first_open(), Slot{80});
+    EXPECT_THAT(record.update(book, context).repeated, ::testing::Not(IsEmpty()));
+    record.reopen_after(Slot{80});
+    run(1);
+    EXPECT_THAT(attestations(81), ElementsAre("missed not_signed 2"));
+    EXPECT_THAT(attestations(82), ElementsAre("done 2"));
+}
+
+TEST(FollowedChain, ReportsOnlyReorgsThatCanChangeFinalResults) {
+    const auto roots = [](std::uint64_t first, std::uint64_t last, std::uint64_t fork = 1000, std::uint64_t branch = 1) {
+        FollowedChain::Roots all;
+        for (std::uint64_t at = first; at <= last; ++at)
+            all.emplace(Slot{at}, testing::RecordedChain::root_at(Slot{at + (at > fork ? 1000 * branch : 0)}));
+        return all;
+    };
+    FollowedChain chain;
+    EXPECT_FALSE(chain.follow(roots(10, 60)));
+    EXPECT_FALSE(chain.follow(roots(40, 55))) << "a head that lags";
+    EXPECT_FALSE(chain.follow(roots(40, 61, 59))) << "one block";
+    EXPECT_EQ(chain.follow(roots(40, 62, 50, 2)), Slot{50});
+    EXPECT_FALSE(chain.follow(roots(56, 63, 30, 3)));
+    EXPECT_EQ(chain.needed_from(), Slot{24});
+    EXPECT_EQ(chain.follow(roots(24, 64, 30, 3)), Slot{30});
+    EXPECT_FALSE(chain.needed_from());
+    EXPECT_FALSE(chain.follow(roots(80, 80, 30, 4)));
+    EXPECT_EQ(chain.follow(roots(56, 81, 30, 3)), Slot{64}) << "one block after empty slots";
 }
 
 TEST_F(DutyRecordTest, SyncMessagesAreInTheNextBlock_AndNotDueWithoutOne) {
