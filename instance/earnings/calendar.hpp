@@ -30,6 +30,8 @@ struct Calendar {
     [[nodiscard]] Epoch epoch_of(Slot slot) const { return Epoch{slot.value / slots_per_epoch}; }
     [[nodiscard]] WallTime start_of(Slot slot) const { return genesis + slot_duration * static_cast<std::int64_t>(slot.value); }
     [[nodiscard]] WallTime start_of(Epoch epoch) const { return start_of(Slot{epoch.value * slots_per_epoch}); }
+    // The first epoch whose attestations a block after that slot can include.
+    [[nodiscard]] Epoch first_attestation_epoch_after(Slot slot) const { return std::max(epoch_of(slot + 1), Epoch{1}) - 1; }
     // The first epoch that begins at `when` or later.
     [[nodiscard]] Epoch first_from(WallTime when) const {
         if (when <= genesis) return Epoch{};

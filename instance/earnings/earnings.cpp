@@ -155,10 +155,11 @@ Task<void> Earnings::wait_for_idle_time() {
 void Earnings::on_participation(const validator::EpochParticipation& participation) {
     if (participation.slots == 0 || participation.ours.due == 0) return;
     EpochRecord record{participation.epoch, participation.ours, participation.all};
-    if (const auto found = observed_.find(participation.epoch); found != observed_.end()) {
+    if (const auto found = observed_.find(participation.epoch); found != observed_.end())
         found->second.network = participation.all;
+    if (!observed_.empty()) {
         const std::uint64_t active =
-            indices_for(found->second.validators, RewardKind::kAttestations, participation.epoch).size();
+            indices_for(observed_for(participation.epoch).validators, RewardKind::kAttestations, participation.epoch).size();
         record.uncounted = active - std::min(active, participation.ours.due);
     }
     if (counts_.size() == kUnwrittenCountsMax) counts_.pop_front();
@@ -167,9 +168,28 @@ void Earnings::on_participation(const validator::EpochParticipation& participati
 
 void Earnings::on_outcome(const duties::DutyOutcome& outcome) { outcomes_.add(outcome, calendar_.epoch_of(outcome.slot)); }
 
+void Earnings::on_reorg(Slot fork) {
+    fork_ = std::min(fork_.value_or(fork), fork);
+    outcomes_.remove_after(fork, calendar_);
+    const Epoch first = calendar_.first_attestation_epoch_after(fork);
+    std::erase_if(counts_, [first](const EpochRecord& record) { return record.epoch >= first; });
+}
+
+// Returns whether it has deleted anything.
+Task<bool> Earnings::remove_abandoned_branch() {
+    if (!fork_) co_return false;
+    const Slot fork = *fork_;
+    auto remove = [file = file_, fork] { return file.remove_after(fork); };
+    const Result<void> removed = co_await write(std::move(remove));
+    if (removed && fork_ == fork) fork_.reset();
+    co_return removed.has_value();
+}
+
 Task<void> Earnings::store_outcomes() {
     for (;;) {
         co_await sleep_for(deps_.clock, slot_duration_);
+        // The deletion would also hit the new results.
+        if (fork_) continue;
         const auto batch = std::make_shared<std::vector<duties::DutyOutcome>>(outcomes_.take());
         if (batch->empty()) continue;
         auto add = [file = file_, batch] { return file.add_outcomes(*batch); };
@@ -180,7 +200,12 @@ Task<void> Earnings::store_outcomes() {
 
 // Even without results, this waits for a write that is under way.
 Task<void> Earnings::stop() {
-    auto add = [file = file_, batch = outcomes_.take()] { return file.add_outcomes(batch); };
+    auto add = [file = file_, fork = fork_, batch = outcomes_.take()]() -> Result<void> {
+        if (fork) {
+            HOLDFAST_TRY(file.remove_after(*fork));
+        }
+        return file.add_outcomes(batch);
+    };
     const Result<void> written = co_await disk_.run_within(kLastWriteLimit, std::move(add));
     if (!written) log_info("Stopping without saving the latest history: {}", written.error().message);
 }
@@ -192,7 +217,8 @@ Task<void> Earnings::run() {
         const Slot slot = now();
         const Epoch epoch{slot.value / slots_per_epoch_};
         const bool clock_set_back = !observed_.empty() && observed_.rbegin()->first > epoch;
-        if (clock_set_back) {
+        const bool reorged = co_await remove_abandoned_branch();
+        if (clock_set_back || reorged) {
             observed_.clear();
             schedule_ = initial_schedule;
             last_day_.reset();
@@ -246,7 +272,9 @@ Task<void> Earnings::observe(Epoch epoch) {
     observed_[epoch].validators = std::move(validators);
     if (!new_indices.empty()) co_await store_indices(std::move(new_indices));
 
-    const std::vector<beacon::NodeState> nodes = usable_nodes(Slot{});
+    // A node that is behind would name other proposers than the chain has.
+    const Slot first{epoch.value * slots_per_epoch_};
+    const std::vector<beacon::NodeState> nodes = usable_nodes(first - std::min<std::uint64_t>(first.value, 1));
     if (indices.empty() || nodes.empty()) co_return;
     RewardsFetcher fetcher = fetcher_for(nodes.front().index);
     Result<EpochDuties> duties = co_await fetcher.duties(epoch, std::move(indices));

@@ -48,6 +48,8 @@ public:
     void on_participation(const validator::EpochParticipation& participation);
     // Called with each final result of the record of duties. It never waits for the disk.
     void on_outcome(const duties::DutyOutcome& outcome);
+    // The nodes have left a branch after the block of that slot. What was recorded from it is deleted and requested again.
+    void on_reorg(Slot fork);
     // Requests and stores rewards; ends by cancellation.
     Task<void> run();
     // Stores the results of duties once a slot, however slow the requests of run() are; ends by cancellation.
@@ -83,6 +85,7 @@ private:
     std::map<std::size_t, Slot> timed_out_at_;  // by node; the longest ago is tried first
     std::set<std::size_t> stalled_;             // nodes that stopped responding during a backfill
     OutcomeQueue outcomes_;
+    std::optional<Slot> fork_;             // of a reorg that the database does not reflect yet
     std::vector<ValidatorIndex> indexed_;  // ascending: those whose index is stored with their key
     std::optional<IncomeSummary> last_day_;
     std::array<LogThrottle, 2> no_rewards_;  // by RewardKind
@@ -99,6 +102,7 @@ private:
     template <class Work>
     Task<Result<void>> write(Work work);
     Task<void> wait_for_idle_time();
+    Task<bool> remove_abandoned_branch();
     Task<void> observe(Epoch epoch);
     Task<Result<void>> register_keys(Epoch epoch);
     Task<void> store_indices(std::vector<std::pair<PublicKey, ValidatorIndex>> indices);

@@ -226,14 +226,50 @@ Result<void> EarningsFile::add_attestations(Epoch epoch, AttestationIncome incom
     return prune_and_commit(database, epoch);
 }
 
+Result<void> EarningsFile::remove_after(Slot fork) const {
+    constexpr const char* kSubtractEpochs =
+        "UPDATE validator_days SET due = due - gone.epochs, absent = absent - gone.absences, reward = reward - gone.rewards,"
+        " missed = missed - gone.losses FROM (SELECT day, validator, count(*) AS epochs, sum(flags & ?2 = 0) AS absences,"
+        " sum(reward) AS rewards, sum(missed) AS losses FROM validator_epochs JOIN days ON epoch BETWEEN first_epoch AND "
+        "last_epoch"
+        " WHERE epoch >= ?1 GROUP BY day, validator) AS gone"
+        " WHERE validator_days.day = gone.day AND validator_days.validator = gone.validator";
+    constexpr const char* kDeleteMisses =
+        "DELETE FROM duty_misses WHERE epoch >= ?1 AND (duty = ?3 OR (slot >= ?2 AND duty IN (?4, ?5, ?6)))";
+    const std::uint64_t attestations = calendar_.first_attestation_epoch_after(fork).value;
+    const std::uint64_t blocks = calendar_.epoch_of(fork).value;
+    HOLDFAST_TRY(const EarningsDatabase database, begin_write());
+    HOLDFAST_TRY(database.run(kSubtractEpochs, {attestations, kSourceBit | kTargetBit | kWithoutRewardBit}));
+    HOLDFAST_TRY(database.run(
+        "DELETE FROM validator_days WHERE due = 0 AND day IN (SELECT day FROM days WHERE last_epoch >= ?1)", {attestations}));
+    const std::initializer_list<std::pair<std::string_view, std::uint64_t>> tables{
+        {"epochs", attestations},           {"uncounted", attestations}, {"attestation_epochs", attestations},
+        {"validator_epochs", attestations}, {"block_epochs", blocks},    {"sync_rewards", blocks}};
+    for (const auto& [table, first] : tables) {
+        const std::string sql = "DELETE FROM " + std::string{table} + " WHERE epoch >= ?1";
+        HOLDFAST_TRY(database.run(sql.c_str(), {first}));
+    }
+    HOLDFAST_TRY(database.run("DELETE FROM proposals WHERE epoch >= ?1 AND slot >= ?2", {blocks, fork.value}));
+    HOLDFAST_TRY(storage::Statement misses, database.prepare(kDeleteMisses));
+    EarningsDatabase::bind(misses, {attestations, fork.value});
+    int place = 2;
+    using enum duties::DutyKind;
+    for (const duties::DutyKind kind : {kAttestation, kProposal, kEnvelope, kSyncMessage})
+        misses.bind_text(++place, duties::to_string(kind));
+    HOLDFAST_TRY(misses.run());
+    return database.run("COMMIT");
+}
+
 Result<void> EarningsFile::add_blocks(Epoch epoch, const BlockIncome& income) const {
     constexpr const char* kAddProposal =
-        "INSERT INTO proposals (epoch, slot, validator, proposed, reward) VALUES (?1,?2,?3,?4,?5) ON CONFLICT (epoch, slot)"
-        " DO UPDATE SET validator = ?3, proposed = CASE WHEN recorded AND ?5 IS NULL THEN proposed ELSE ?4 END,"
-        " reward = CASE WHEN ?4 THEN coalesce(?5, reward) END";
+        "INSERT INTO proposals (epoch, slot, validator, proposed, reward, payload_missed) VALUES (?1,?2,?3,?4,?5,?6)"
+        " ON CONFLICT (epoch, slot) DO UPDATE SET validator = ?3,"
+        " proposed = CASE WHEN recorded AND ?5 IS NULL THEN proposed ELSE ?4 END,"
+        " reward = CASE WHEN ?4 THEN coalesce(?5, reward) END, payload_missed = payload_missed OR ?6";
     HOLDFAST_TRY(const EarningsDatabase database, begin_write());
     for (const ProposalResult& one : income.proposals) {
-        HOLDFAST_TRY(database.run(kAddProposal, {epoch.value, one.slot.value, one.validator.value, one.proposed, one.reward}));
+        HOLDFAST_TRY(database.run(
+            kAddProposal, {epoch.value, one.slot.value, one.validator.value, one.proposed, one.reward, one.payload_missed}));
         if (!one.reward) continue;
         const DutyMiss done{epoch, one.slot, std::string{duties::to_string(duties::DutyKind::kProposal)},
                             "",    "",       {one.validator}};

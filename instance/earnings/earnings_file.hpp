@@ -49,6 +49,8 @@ public:
     // Adds to what an earlier, incomplete call has stored. A proposal keeps its result from the record of duties, unless it has
     // a reward.
     [[nodiscard]] Result<void> add_blocks(Epoch epoch, const BlockIncome& income) const;
+    // Deletes what may depend on the blocks after that slot, which have left the chain.
+    [[nodiscard]] Result<void> remove_after(Slot fork) const;
 
     // Without the epochs before the recording began, or after `newest`. Nothing if that leaves none. kInvalidArgument if the
     // selection names a validator that the file does not know.

@@ -47,6 +47,7 @@ Result<void> read_epochs(const EarningsDatabase& database, Period& period) {
         record.proposals_due = row.count();
         record.proposed = row.count();
         record.proposal_reward = row.amount();
+        record.payloads_missed = row.count();
     };
     const auto sync = [](SqlRow& row, EpochRecord& record) { record.sync_reward = row.amount(); };
     HOLDFAST_TRY(read("SELECT * FROM epochs WHERE epoch BETWEEN ?1 AND ?2", counts));
@@ -54,7 +55,8 @@ Result<void> read_epochs(const EarningsDatabase& database, Period& period) {
     HOLDFAST_TRY(read("SELECT * FROM attestation_epochs WHERE epoch BETWEEN ?1 AND ?2", attestations));
     HOLDFAST_TRY(read("SELECT * FROM block_epochs WHERE epoch BETWEEN ?1 AND ?2", blocks));
     HOLDFAST_TRY(
-        read("SELECT epoch, count(*), sum(proposed), sum(reward) FROM proposals WHERE epoch BETWEEN ?1 AND ?2 GROUP BY epoch",
+        read("SELECT epoch, count(*), sum(proposed), sum(reward), sum(proposed AND payload_missed) FROM proposals"
+             " WHERE epoch BETWEEN ?1 AND ?2 GROUP BY epoch",
              proposals));
     HOLDFAST_TRY(read("SELECT epoch, sum(reward) FROM sync_rewards WHERE epoch BETWEEN ?1 AND ?2 GROUP BY epoch", sync));
     period.records.reserve(records.size());

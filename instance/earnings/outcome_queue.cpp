@@ -45,6 +45,18 @@ void OutcomeQueue::put_back(std::vector<duties::DutyOutcome> outcomes) {
     drop_oldest();
 }
 
+void OutcomeQueue::remove_after(Slot fork, const Calendar& calendar) {
+    using enum duties::DutyKind;
+    const Epoch first = calendar.first_attestation_epoch_after(fork);
+    included_.erase(included_.lower_bound(first), included_.end());
+    std::vector<duties::DutyOutcome> kept = take();
+    std::erase_if(kept, [&](const duties::DutyOutcome& one) {
+        if (one.kind == kAttestation) return calendar.epoch_of(one.slot) >= first;
+        return one.slot >= fork && (one.kind == kProposal || one.kind == kEnvelope || one.kind == kSyncMessage);
+    });
+    put_back(std::move(kept));
+}
+
 std::vector<ValidatorIndex> OutcomeQueue::included(Epoch epoch) const {
     const auto found = included_.find(epoch);
     return found == included_.end() ? std::vector<ValidatorIndex>{} : found->second;

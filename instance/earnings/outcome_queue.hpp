@@ -6,6 +6,7 @@
 #include <map>
 #include <vector>
 
+#include "instance/earnings/calendar.hpp"
 #include "shared/duties/duty_result.hpp"
 
 namespace holdfast::instance {
@@ -20,6 +21,8 @@ public:
     [[nodiscard]] std::vector<duties::DutyOutcome> take();
     // For what take() returned, if it could not be written.
     void put_back(std::vector<duties::DutyOutcome> outcomes);
+    // Drops the results that a reorg back to that slot reopens: see EarningsFile::remove_after().
+    void remove_after(Slot fork, const Calendar& calendar);
     // The validators whose attestation of a recent epoch is in a block, in no order.
     [[nodiscard]] std::vector<ValidatorIndex> included(Epoch epoch) const;
 

@@ -67,7 +67,9 @@ struct EpochRecord {
     std::uint64_t proposed{0};
     std::int64_t proposal_reward{0};
     std::int64_t sync_reward{0};
+    std::uint64_t payloads_missed{0};  // of `proposed`
 
+    [[nodiscard]] std::uint64_t proposals_done() const { return proposed - payloads_missed; }
     [[nodiscard]] bool complete() const { return attestations && blocks_complete; }
     friend bool operator==(const EpochRecord&, const EpochRecord&) = default;
 };
@@ -82,6 +84,7 @@ struct ValidatorTotals {
     Income income{};
     std::uint64_t payloads_missed{0};  // of `proposed`
 
+    [[nodiscard]] std::uint64_t proposals_done() const { return proposed - payloads_missed; }
     friend bool operator==(const ValidatorTotals&, const ValidatorTotals&) = default;
 };
 

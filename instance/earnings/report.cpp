@@ -44,7 +44,8 @@ std::string income_cells(const EpochRecord& record) {
     const bool blocks = record.blocks_complete;
     return cell(record.complete(), attestations + record.proposal_reward + record.sync_reward) +
            cell(record.attestations.has_value(), attestations) + cell(blocks, record.proposal_reward) +
-           cell(blocks, record.sync_reward) + cell(blocks, record.proposals_due) + cell(blocks, record.proposed);
+           cell(blocks, record.sync_reward) + cell(blocks, record.proposals_due) + cell(blocks, record.proposed) +
+           cell(blocks, record.payloads_missed);
 }
 
 std::string gaps_text(const Period& period) {
@@ -69,7 +70,7 @@ std::string validators_table(const Period& period, std::size_t count) {
     add_line("index", "attestations", "blocks", "income (" + period.currency.unit + ")",
              "missed (" + period.currency.unit + ")");
     for (const ValidatorTotals& one : listed) {
-        add_line(to_string(one.validator), part_text(one.included, one.due), part_text(one.proposed, one.proposals_due),
+        add_line(to_string(one.validator), part_text(one.included, one.due), part_text(one.proposals_done(), one.proposals_due),
                  period.currency.number(one.income.total(), kAmountDecimals),
                  period.currency.number(one.income.missed, kAmountDecimals));
     }
@@ -238,24 +239,23 @@ std::vector<std::string> headline_notes(const Report& report) {
 std::vector<ReportRow> income_rows(const Period& period) {
     const Income income = summary_of(period).income;
     std::uint64_t due = 0;
-    std::uint64_t proposed = 0;
+    std::uint64_t done = 0;
     bool attestations = false;
     bool blocks = false;
     for (const EpochRecord& record : period.records) {
         due += record.proposals_due;
-        proposed += record.proposed;
+        done += record.proposals_done();
         attestations = attestations || record.attestations;
         blocks = blocks || record.blocks_complete || record.proposal_reward != 0 || record.sync_reward != 0;
     }
     const auto amount = [&period](bool known, std::int64_t gwei) {
         return known ? period.currency.number(gwei, kAmountDecimals) : "unknown";
     };
-    return {
-        {"attestations", amount(attestations, income.attestations)},
-        {due == 0 ? "block proposals" : "block proposals (" + part_text(proposed, due) + ")", amount(blocks, income.proposals)},
-        {"sync committees", amount(blocks, income.sync_committees)},
-        {"total", amount(attestations && blocks, income.total())},
-        {"missed by attestations", amount(attestations, income.missed)}};
+    return {{"attestations", amount(attestations, income.attestations)},
+            {due == 0 ? "block proposals" : "block proposals (" + part_text(done, due) + ")", amount(blocks, income.proposals)},
+            {"sync committees", amount(blocks, income.sync_committees)},
+            {"total", amount(attestations && blocks, income.total())},
+            {"missed by attestations", amount(attestations, income.missed)}};
 }
 
 std::vector<ReportRow> attestation_rows(const Period& period) {
@@ -308,13 +308,16 @@ std::string report_csv(const Report& report) {
     std::string text =
         "epoch,begins,attestations,included,distance,source,target,head,missed_gwei,average_included,average_distance,"
         "average_source,average_target,average_head,average_missed_gwei,"
-        "income_gwei,attestation_gwei,proposal_gwei,sync_committee_gwei,proposals,proposed\n";
+        "income_gwei,attestation_gwei,proposal_gwei,sync_committee_gwei,proposals,proposed,payloads_missed\n";
     if (!report.period) return text;
     for (const EpochRecord& record : report.period->records) {
         const validator::AttestationCounts counts = attestation_counts(record);
         if (counts.due == 0 && !(record.complete() && record.sync_reward != 0)) continue;
-        text += fmt::format("{},{},{}", record.epoch.value, second_text(report.calendar.start_of(record.epoch)), counts.due);
-        text += attestation_cells(counts, record.ours, missed_gwei(record));
+        // The shares of a partial count are not those of the epoch.
+        const std::uint64_t uncounted = record.attestations ? 0 : record.uncounted;
+        text += fmt::format("{},{},{}", record.epoch.value, second_text(report.calendar.start_of(record.epoch)),
+                            counts.due + uncounted);
+        text += attestation_cells(uncounted == 0 ? counts : validator::AttestationCounts{}, record.ours, missed_gwei(record));
         text += attestation_cells(record.all, record.all, average_missed_gwei(record));
         text += income_cells(record) + "\n";
     }
@@ -324,16 +327,16 @@ std::string report_csv(const Report& report) {
 std::string validators_csv(const Report& report) {
     std::string text =
         "validator,first_epoch,last_epoch,attestations,attestations_included,missed_gwei,"
-        "income_gwei,attestation_gwei,proposal_gwei,sync_committee_gwei,proposals,proposed,gap_epochs\n";
+        "income_gwei,attestation_gwei,proposal_gwei,sync_committee_gwei,proposals,proposed,gap_epochs,payloads_missed\n";
     if (!report.period) return text;
     const Period& period = *report.period;
     const std::uint64_t gaps = summary_of(period).gaps;
     for (const ValidatorTotals& one : period.validators) {
         const Income& income = one.income;
-        text +=
-            fmt::format("{},{},{},{},{},{},{},{},{},{},{},{},{}\n", one.validator.value, period.validators_first.value,
-                        period.validator_epochs().last.value, one.due, one.included, income.missed, income.total(),
-                        income.attestations, income.proposals, income.sync_committees, one.proposals_due, one.proposed, gaps);
+        text += fmt::format("{},{},{},{},{},{},{},{},{},{},{},{},{},{}\n", one.validator.value, period.validators_first.value,
+                            period.validator_epochs().last.value, one.due, one.included, income.missed, income.total(),
+                            income.attestations, income.proposals, income.sync_committees, one.proposals_due, one.proposed,
+                            gaps, one.payloads_missed);
     }
     return text;
 }
@@ -359,7 +362,7 @@ std::string selection_text(const Report& report) {
     std::string text = fmt::format("{}: {}, {}\n{} attestations included, {} blocks proposed.\n",
                                    earned_text(sum.income.total(), period), count_text(period.validators.size(), "validator"),
                                    dated_epochs_text({period.first, period.last}, report.calendar),
-                                   part_text(sum.included, sum.due), part_text(sum.proposed, sum.proposals_due));
+                                   part_text(sum.included, sum.due), part_text(sum.proposals_done(), sum.proposals_due));
     for (const std::string& note : duty_notes(report)) text += note + "\n";
     return text + validators_table(period, period.validators.size()) + misses_table(period) +
            blocks_table(period, report.calendar);

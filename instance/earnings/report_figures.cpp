@@ -166,6 +166,7 @@ std::vector<MissTotal> miss_totals(const Period& period) {
     const ValidatorTotals sum = sum_of_validators(period);
     add_rest(DutyKind::kAttestation, sum.due - sum.included, stored(DutyKind::kAttestation));
     add_rest(DutyKind::kProposal, sum.proposals_due - sum.proposed, stored(DutyKind::kProposal));
+    add_rest(DutyKind::kEnvelope, sum.payloads_missed, stored(DutyKind::kEnvelope));
     std::vector<MissTotal> totals;
     totals.reserve(counts.size());
     for (const auto& [key, count] : counts) totals.push_back({key.first, key.second, count});

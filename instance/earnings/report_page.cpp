@@ -76,7 +76,7 @@ void write_tables(Html& html, const Period& period, const Calendar& calendar) {
                         html.element("a", {{"href", "validators/" + index}}, index);
                     });
                     write_number(html, "attestations", part_text(one.included, one.due));
-                    write_number(html, "blocks", part_text(one.proposed, one.proposals_due));
+                    write_number(html, "blocks", part_text(one.proposals_done(), one.proposals_due));
                     write_number(html, "income", period.currency.text(one.income.total(), kAmountDecimals));
                     write_number(html, "missed", period.currency.text(one.income.missed, kAmountDecimals));
                 });
@@ -118,9 +118,9 @@ void write_downloads(Html& html, const Period& period) {
 bool needs_attention(const Period& period) {
     const Effectiveness percent = effectiveness(period);
     const double expected = std::max(percent.average.value_or(100) - kBelowAverageMax, kEffectivenessMin);
-    const auto missed_block = [](const EpochRecord& record) { return record.proposed < record.proposals_due; };
-    return summary_of(period).gaps > 0 || sum_of_validators(period).payloads_missed > 0 ||
-           percent.ours.value_or(100) < expected || std::ranges::any_of(period.records, missed_block);
+    const auto missed_block = [](const EpochRecord& record) { return record.proposals_done() < record.proposals_due; };
+    return summary_of(period).gaps > 0 || percent.ours.value_or(100) < expected ||
+           std::ranges::any_of(period.records, missed_block);
 }
 
 }  // namespace

@@ -8,6 +8,12 @@ namespace holdfast::instance {
 namespace {
 
 constexpr std::uint64_t kEpochsSearched = 4;
+constexpr std::uint64_t kSelfBuiltIndex = ~std::uint64_t{0};
+
+// From Gloas on.
+ethereum::schema::Part bid_field(const beacon::ChainBlock& block, const char* name) {
+    return block.object.find({"message", "body", "signed_execution_payload_bid", "message", name});
+}
 
 }  // namespace
 
@@ -71,6 +77,31 @@ Task<Result<void>> RewardsFetcher::confirm_empty(Slot slot, std::uint64_t slots)
         if (found.value()) co_return success();
     }
     co_return failure(ErrorCode::kNotFound, node_.url() + " has no blocks from the time of slot " + to_string(slot));
+}
+
+Task<Result<bool>> RewardsFetcher::is_payload_missed(Slot slot, Root payload, std::uint64_t slots) {
+    for (Slot later = slot + 1; later <= slot + slots; ++later) {
+        const Result<std::optional<beacon::ChainBlock>> found = co_await block_at(later);
+        if (!found) co_return found.error();
+        if (const std::optional<beacon::ChainBlock>& next = found.value())
+            co_return bid_field(*next, "parent_block_hash").as_bytes<Root>() != payload;
+    }
+    co_return failure(ErrorCode::kNotFound, node_.url() + " has no block after slot " + to_string(slot));
+}
+
+Task<Result<void>> RewardsFetcher::add_proposal(beacon::ProposerDuty duty, const std::optional<beacon::ChainBlock>& block,
+                                                std::uint64_t slots, BlockIncome& income) {
+    if (block && block->object.find({"message", "proposer_index"}).as_uint() != duty.validator_index.value) co_return success();
+    ProposalResult proposal{duty.slot, duty.validator_index, block.has_value()};
+    // A builder's payload is not our duty.
+    if (block && block->fork >= ethereum::ForkName::kGloas && bid_field(*block, "builder_index").as_uint() == kSelfBuiltIndex) {
+        const auto payload = bid_field(*block, "block_hash").as_bytes<Root>();
+        const Result<bool> missed = co_await is_payload_missed(duty.slot, payload, slots);
+        if (!missed) co_return missed.error();
+        proposal.payload_missed = missed.value();
+    }
+    income.proposals.push_back(proposal);
+    co_return success();
 }
 
 Task<Result<std::int64_t>> RewardsFetcher::proposal_reward(Slot slot, ValidatorIndex proposer) {
@@ -141,8 +172,12 @@ Task<FetchedBlocks> RewardsFetcher::blocks(Slot first, std::uint64_t slots, Epoc
             }
         }
         has_blocks = true;
-        if (ours && (!block || block->object.find({"message", "proposer_index"}).as_uint() == duty->validator_index.value)) {
-            fetched.income.proposals.push_back({slot, duty->validator_index, block.has_value()});
+        if (ours) {
+            const Result<void> added = co_await add_proposal(*duty, block, slots, fetched.income);
+            if (!added) {
+                fetched.error = added.error();
+                co_return fetched;
+            }
         }
         if (!block) continue;
         const SyncBalance balance = sync_balance(*block, duties.sync);

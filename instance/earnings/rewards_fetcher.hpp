@@ -67,6 +67,11 @@ private:
     // A node also reports a block that it no longer has, or not yet, as not found. So a slot is known to be empty only if the
     // node has an earlier block, which is looked for in the `slots` slots before it.
     Task<Result<void>> confirm_empty(Slot slot, std::uint64_t slots);
+    // Whether the next block, which is looked for in the `slots` slots after `slot`, does not build on this payload.
+    Task<Result<bool>> is_payload_missed(Slot slot, Root payload, std::uint64_t slots);
+    // Adds our validator's proposal in that slot, unless the block is another validator's.
+    Task<Result<void>> add_proposal(beacon::ProposerDuty duty, const std::optional<beacon::ChainBlock>& block,
+                                    std::uint64_t slots, BlockIncome& income);
     Task<Result<std::int64_t>> proposal_reward(Slot slot, ValidatorIndex proposer);
     // The reward for one position in one block. `balance`, the member's in that block, must not be 0.
     Task<Result<std::int64_t>> sync_position_reward(Slot slot, ValidatorIndex member, std::int64_t balance);

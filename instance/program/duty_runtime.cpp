@@ -123,6 +123,12 @@ void DutyRuntime::add_observers(validator::EngineHooks& hooks) {
         context_.notifications.on_outcome(outcome);
         if (earnings_) earnings_->on_outcome(outcome);
     };
+    hooks.on_reorg = [this](Slot fork) {
+        if (earnings_) earnings_->on_reorg(fork);
+    };
+    hooks.on_repeated_outcome = [this](const duties::DutyOutcome& outcome) {
+        if (earnings_) earnings_->on_outcome(outcome);
+    };
     hooks.on_event = [this](const beacon::NodeEventAt& at, const std::optional<Duration>& into_slot) {
         context_.engine_metrics.on_event(at, into_slot);
         const auto* head = std::get_if<beacon::HeadEvent>(&at.event);

@@ -65,6 +65,21 @@ TEST_F(EarningsFileTest, APeriodBeginsWithTheRecording) {
     EXPECT_EQ(period.validators.at(1), (ValidatorTotals{ValidatorIndex{2}, 1, 0, 0, 0, {-70, 0, 0, 170}})) << "counted once";
 }
 
+TEST_F(EarningsFileTest, AReorgRemovesWhatDependsOnTheAbandonedBranch) {
+    using duties::DutyKind;
+    ASSERT_TRUE(file.add_keys(Epoch{10}, keys));
+    for (const std::uint64_t epoch : {10U, 11U, 12U}) record(file, epoch);
+    ASSERT_TRUE(file.add_outcomes({missed(385, DutyKind::kProposal, {kOne}), missed(395, DutyKind::kProposal, {kOne})}));
+    ASSERT_TRUE(file.remove_after(Slot{390}));
+    const Recording recording = file.add_keys(Epoch{14}, keys).value();
+    EXPECT_THAT(recording.attestations, testing::ElementsAre(Epoch{10}));
+    EXPECT_THAT(recording.blocks, testing::ElementsAre(Epoch{10}, Epoch{11}));
+    const Period period = duties_of(10, 12, 12);
+    EXPECT_EQ(period.validators.at(1), (ValidatorTotals{kTwo, 1, 0, 0, 0, {-70, 0, 0, 170}}));
+    EXPECT_THAT(period.proposals, testing::ElementsAre(ProposalResult{Slot{385}, kOne, false}));
+    EXPECT_EQ(period.misses.size(), 2U) << "the attestation of epoch 10, and the block of slot 385";
+}
+
 TEST_F(EarningsFileTest, AKeyCountsFromTheEpochInWhichItWasFirstLoaded) {
     ASSERT_TRUE(file.add_keys(Epoch{10}, keys));
     record(file, 10);

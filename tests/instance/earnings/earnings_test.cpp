@@ -187,7 +187,7 @@ TEST_F(EarningsTest, SuspendedKeysBlocksAndSyncCommitteesAreCounted) {
     EXPECT_EQ(day.income, (Income{2 * kEpochReward, 500'000, (6L - 1) * 2000, 2L * 9400}));
     EXPECT_EQ(day.gaps, 0U);
     EXPECT_EQ(day.until, slots.start_of(Slot{96}));
-    EXPECT_THAT(report("form=csv&by=validator").body, HasSubstr("\n1,10,11,2,2,0,510800,10800,500000,0,2,1,0\n"));
+    EXPECT_THAT(report("form=csv&by=validator").body, HasSubstr("\n1,10,11,2,2,0,510800,10800,500000,0,2,1,0,0\n"));
     EXPECT_EQ(scripts[0].requests.size(), 4U) << "two epochs, a proposal, and one request for the sync committee";
     EXPECT_THAT(scripts[1].requests, testing::IsEmpty());
     for (const WallTime when : scripts[0].requests) {
@@ -295,7 +295,7 @@ TEST_F(EarningsTest, ANodeWithoutBlocksDoesNotMakeAProposalMissed) {
     start();
     go_to_epoch(14);
     EXPECT_EQ(earnings->last_day()->gaps, 1U);
-    EXPECT_THAT(report("form=csv&by=validator").body, HasSubstr("\n1,10,11,2,2,0,10800,10800,0,0,0,0,1\n"));
+    EXPECT_THAT(report("form=csv&by=validator").body, HasSubstr("\n1,10,11,2,2,0,10800,10800,0,0,0,0,1,0\n"));
 }
 
 TEST_F(EarningsTest, AfterATimeoutNoOtherNodeIsAskedAtOnce_ButNextTime) {

@@ -46,10 +46,25 @@ TEST(EarningsReport, ShowsIncomeBySource) {
                 HasSubstr("  8 (2027-01-15 08:51 UTC): 90 of 100 attestations included, 90 with the correct head, 0.000940"));
     EXPECT_THAT(text, Not(HasSubstr("  7 (")));
     EXPECT_THAT(report_csv(report), HasSubstr("\n8,2027-01-15 08:51:12,100,0.9000,1.000,0.9000,0.9000,0.9000,940000,"
-                                              "1.0000,1.000,1.0000,1.0000,1.0000,0,44459000,4460000,40000000,-1000,2,1\n"));
+                                              "1.0000,1.000,1.0000,1.0000,1.0000,0,44459000,4460000,40000000,-1000,2,1,0\n"));
     EXPECT_EQ(report_page(report).overall_status, page::PageStatus::kNotice);
     EXPECT_EQ(report_page(report_of(7, 7, {epoch_with(7)})).overall_status, page::PageStatus::kGood);
     EXPECT_EQ(headline_text(*report_of(7, 7, {epoch_with(7, 100)}).period), "0.004000 ETH lost");
+}
+
+TEST(EarningsReport, AProposalIsDoneOnlyWithItsPayload) {
+    EpochRecord record = epoch_with(7);
+    record.proposals_due = record.proposed = 3;
+    record.payloads_missed = 1;
+    Report report = report_of(7, 7, {record});
+    report.period->validators.push_back({ValidatorIndex{1}, 1, 1, 3, 3, {}, 1});
+    const page::Content page = report_page(report);
+    EXPECT_EQ(page.overall_status, page::PageStatus::kNotice);
+    for (const std::string& text : {report_text(report), selection_text(report), page.html}) {
+        EXPECT_THAT(text, testing::AllOf(HasSubstr("2 of 3"), Not(HasSubstr("3 of 3")), HasSubstr("execution payload")));
+    }
+    EXPECT_THAT(report_csv(report), testing::EndsWith(",3,3,1\n"));
+    EXPECT_THAT(validators_csv(report), testing::EndsWith(",3,3,0,1\n"));
 }
 
 TEST(EarningsReport, NoHeadlineClaimsAPercentageOverAGap) {
@@ -75,8 +90,8 @@ TEST(EarningsReport, UnknownValuesAreEmptyCells) {
     EpochRecord counted{Epoch{8}, kPerfect, kPerfect};
     counted.uncounted = 2;
     const Report report = report_of(7, 8, {filled_in, counted});
-    EXPECT_THAT(report_csv(report), HasSubstr(",100,1.0000,,1.0000,1.0000,1.0000,0,,,,,,,,5400000,,,,\n"));
-    EXPECT_THAT(report_csv(report), HasSubstr(",1.0000,,1.0000,1.000,1.0000,1.0000,1.0000,,,,,,,\n"));
+    EXPECT_THAT(report_csv(report), HasSubstr(",100,1.0000,,1.0000,1.0000,1.0000,0,,,,,,,,5400000,,,,,\n"));
+    EXPECT_THAT(report_csv(report), HasSubstr(",102,,,,,,,1.0000,1.000,1.0000,1.0000,1.0000,,,,,,,,\n"));
     EXPECT_THAT(report_text(report), testing::StartsWith("Income is unknown"));
     EXPECT_THAT(report_text(report), HasSubstr("Not counted below: 2 attestations"));
 }
@@ -97,7 +112,7 @@ TEST(EarningsReport, OfManyValidatorsThoseThatMissedMostAreListed) {
     EXPECT_THAT(report_text(report), Not(HasSubstr("  9999 ")));
     EXPECT_THAT(report_text(report, true), HasSubstr("  9999 "));
     EXPECT_THAT(report_page(report).html, HasSubstr("<a href=\"validators/9000\">9000</a>"));
-    EXPECT_THAT(validators_csv(report), HasSubstr("\n9000,7,7,1,1,14000,54000,54000,0,0,0,0,0\n"));
+    EXPECT_THAT(validators_csv(report), HasSubstr("\n9000,7,7,1,1,14000,54000,54000,0,0,0,0,0,0\n"));
 }
 
 TEST(EarningsReport, LinksCoverTheEpochsOfThePage) {
