@@ -382,7 +382,7 @@ validator::HealthCheck Coordinator::check_missing_keys() const {
 
 void Coordinator::sample(Moment now) {
     std::vector<validator::HealthCheck> raw = duty_.checks();
-    shared_outage_.excuse_losses(raw, observer_.comparison().peer.unable, now.steady);
+    shared_outage_.excuse_losses(raw, observer_.comparison().peer.unable);
     raw.push_back(check_standby(now.steady));
     raw.push_back({Check::kAlarm, alarm_.empty(), alarm_.empty() ? "no alarm is raised" : alarm_});
     if (duty_.has_twin()) raw.back().problem = health::ProblemCode::kDuplicateInstance;

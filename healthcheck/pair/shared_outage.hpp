@@ -1,9 +1,8 @@
-// The checks for lost duties look back, so they still fail when an outage of both instances has ended. Those losses say nothing
-// about either machine. This class passes such checks until there is a new loss, so that they start no try and report no
-// problem. The same applies when a remote signer has stopped refusing. Pure.
+// The checks for lost duties look back, so they can fail after an outage of both instances has ended. Those losses say nothing
+// about either machine. This class passes such a check unless it has a loss in a later slot, so that it starts no try and
+// reports no problem. The same applies when a remote signer has stopped refusing. Pure.
 #pragma once
 
-#include <cstddef>
 #include <optional>
 #include <vector>
 
@@ -16,23 +15,15 @@ public:
     // `duty` must outlive the object.
     explicit SharedOutage(const DutyView& duty) : duty_{duty} {}
 
-    // Call with each sample of this instance's checks. Changes nothing while one of them makes the instance unable.
-    void excuse_losses(std::vector<validator::HealthCheck>& checks, bool peer_unable, SteadyTime now);
+    // Call with each sample of this instance's checks.
+    void excuse_losses(std::vector<validator::HealthCheck>& checks, bool peer_unable);
 
 private:
-    struct Recovery {
-        SteadyTime time;
-        Slot slot;
-    };
-
     const DutyView& duty_;
     bool lost_while_able_{false};  // in the last sample in which this instance was able
+    bool in_outage_{false};        // this instance is unable, and the other one is or was too
     bool signer_refused_{false};
-    bool excused_{false};
-    std::optional<Recovery> recovery_;
-    validator::Outcome outcome_;  // of the last sample since the recovery
-
-    [[nodiscard]] bool has_new_loss(Slot recovered);
+    std::optional<Slot> recovered_;  // the slot in which the last outage or refusal ended
 };
 
 }  // namespace holdfast::healthcheck

@@ -6,6 +6,7 @@
 
 #include <optional>
 #include "shared/base/time.hpp"
+#include "shared/base/types.hpp"
 #include "shared/health/checks.hpp"
 
 namespace holdfast::validator {
@@ -27,6 +28,7 @@ struct HealthCheck {
     std::optional<WallTime> planned_until{};
     std::optional<Check> cause{};                  // a check that says the same, if it fails too
     std::optional<health::ProblemCode> problem{};  // if the check can fail for several reasons
+    std::optional<Slot> last_loss{};  // if it fails for lost duties: the latest slot with one
 
     // While it fails.
     [[nodiscard]] health::Impact impact() const {

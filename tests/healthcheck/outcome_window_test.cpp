@@ -113,6 +113,14 @@ TEST_F(OutcomeWindowTest, TotalLoss_LostBlockCountsAsAMissingSlot_UntilItArrives
     EXPECT_FALSE(failing());
 }
 
+TEST_F(OutcomeWindowTest, LastLossIsTheLatestOfAnyKind) {
+    update({{Slot{12}, 0, 0, 0, true}, {Slot{15}, 0, 0, 0, true}}, Slot{16});
+    EXPECT_TRUE(failing());
+    EXPECT_EQ(window.last_loss(), Slot{15});
+    miss(MissedReason::kPublishFailed, 4, false);
+    EXPECT_EQ(window.last_loss(), Slot{16});
+}
+
 TEST_F(OutcomeWindowTest, AttestationsOfThePreviousInstanceAreNotJudged) {
     update({{Slot{9}, 30, 2, 0}, {Slot{8}, 30, 3, 0}}, Slot{11});
     EXPECT_FALSE(failing());

@@ -28,7 +28,7 @@ HealthCheck check_inclusion(const OutcomeChecks::Now& now, const OutcomeWindow& 
     if (!now.on_duty) return {Check::kInclusion, true, "off duty"};
     const std::string& loss = window.loss().empty() ? window.sync_loss() : window.loss();
     if (loss.empty()) return {Check::kInclusion, true, "no loss beyond the network's is unaccounted for"};
-    return {Check::kInclusion, false, loss};
+    return {.id = Check::kInclusion, .detail = loss, .last_loss = window.last_loss()};
 }
 
 }  // namespace
@@ -90,14 +90,16 @@ HealthCheck OutcomeChecks::check_proposals(const Now& now) const {
         if (now.slot > last.slot + kFailedProposalEpochs * record_.slots_per_epoch()) continue;
         if (last.failure != kSigningFailed && last.slot <= now.last_node_fault) continue;
         const std::string text = "the last " + std::to_string(failed.size()) + " " + what + " failed";
-        return {Check::kProposals, false, text + "; slot " + to_string(last.slot) + ": " + last.detail};
+        return {.id = Check::kProposals,
+                .detail = text + "; slot " + to_string(last.slot) + ": " + last.detail,
+                .last_loss = last.slot};
     }
     return {Check::kProposals, true, "no consecutive proposals have failed recently"};
 }
 
 HealthCheck OutcomeChecks::check_miss(Check id, const std::optional<Miss>& miss, const Now& now) {
     if (!miss || !now.on_duty) return {id, true, "none recently"};
-    return {id, false, miss->text};
+    return {.id = id, .detail = miss->text, .last_loss = miss->slot};
 }
 
 // The other instance has only just begun and may fare no better, so the one that it replaced keeps reporting the loss.
@@ -108,7 +110,8 @@ HealthCheck OutcomeChecks::check_missed(const Now& now, const OutcomeWindow& win
     if (!now.on_duty && lost_on_duty_ && epoch_of(now.slot) <= epoch_of(lost_on_duty_->slot) + 1) {
         return {.id = Check::kMissedAttestations,
                 .detail = "while this instance was on duty, " + lost_on_duty_->text,
-                .problem = health::ProblemCode::kFailedOnDuty};
+                .problem = health::ProblemCode::kFailedOnDuty,
+                .last_loss = lost_on_duty_->slot};
     }
     const auto lost_until = [this](Epoch last) {
         return latest_failure({duties::MissedReason::kSigningFailed, duties::MissedReason::kPublishFailed}, last);

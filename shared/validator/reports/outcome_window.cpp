@@ -136,6 +136,13 @@ LostShare lost_share(std::span<const SlotFigures> slots, std::size_t SlotFigures
     return share;
 }
 
+Slot last_sync_loss(std::span<const SlotFigures> slots) {
+    const auto has_loss = [](const SyncCounts& counts) { return counts.included < counts.due; };
+    const auto last = std::find_if(slots.rbegin(), slots.rend(),
+                                   [&](const SlotFigures& slot) { return std::ranges::any_of(slot.tried_sync, has_loss); });
+    return last == slots.rend() ? Slot{} : last->slot;
+}
+
 // A slot counts once none of its attestations is pending, so that the figure has all that were due in its range.
 std::optional<Outcome> sum_results(std::span<const SlotFigures> slots) {
     Outcome sum;
@@ -214,13 +221,15 @@ void OutcomeWindow::update(std::span<const SlotFigures> slots, Slot now) {
     const std::span<const SlotFigures> window = trim(slots);
     figure_ = sum_results(window);
     if (figure_) figure_->sync = sync_counts_;
+    last_loss_ = {};
     loss_ = total_loss(window, last_loss_);
     const LostShare unexplained = lost_share(window, &SlotFigures::unexplained);
     if (loss_.empty() && unexplained.excessive && unexplained.continues) {
         loss_ = "attestations keep failing";
         if (figure_) loss_ = (figure_->included < figure_->due ? "only " : "") + figure_->text();
-        last_loss_ = unexplained.last;
     }
+    last_loss_ = std::max(last_loss_, unexplained.last);
+    if (!sync_loss_.empty()) last_loss_ = std::max(last_loss_, last_sync_loss(slots));
     if (figure_) {
         const LostShare all = lost_share(window, &SlotFigures::losses);
         figure_->poor = !loss_.empty() || (all.excessive && all.continues);

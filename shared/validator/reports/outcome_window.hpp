@@ -48,7 +48,7 @@ public:
     [[nodiscard]] const SyncCounts& sync_counts() const { return sync_counts_; }
     // Describes a continuing loss of attestations that no other check accounts for; empty if there is none.
     [[nodiscard]] const std::string& loss() const { return loss_; }
-    // The latest slot with such a miss.
+    // The latest slot that contributes to loss() or sync_loss().
     [[nodiscard]] Slot last_loss() const { return last_loss_; }
     // Describes a continuing loss of sync committee messages; empty if there is none.
     [[nodiscard]] const std::string& sync_loss() const { return sync_loss_; }

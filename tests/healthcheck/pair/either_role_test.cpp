@@ -73,7 +73,7 @@ protected:
         pass_slots(1);
         active.loses_on_duty = true;
         pass_slots(2);
-        active.state.outcome = validator::Outcome{.last_slot = Slot{slot}, .due = 16, .included = 10};
+        active.last_loss = Slot{0};
         first.failing = second.failing = {};
     }
 
@@ -316,15 +316,18 @@ TEST_P(EitherRole, LossesWhileNeitherWasAbleStartNoTry_ButTheNextLossDoes) {
     pass_slots(20);
     EXPECT_EQ(moves, 0);
     EXPECT_TRUE(active.coordinator->healthy());
-    active.state.outcome = validator::Outcome{.last_slot = Slot{slot}, .due = 17, .included = 10};
+    active.last_loss = Slot{1};
     pass_slots(1);
     EXPECT_EQ(moves, 1);
 }
 
-TEST_P(EitherRole, ASharedOutageExcusesLossesForOnlyTwoEpochs) {
+TEST_P(EitherRole, LossesOfASharedOutageStartNoTry_EvenIfTheChainShowsThemLater) {
     lose_duties_in_a_shared_outage();
-    pass_slots(66);
-    EXPECT_EQ(moves, 1);
+    active.loses_on_duty = false;
+    pass_slots(2);
+    active.loses_on_duty = true;
+    pass_slots(20);
+    EXPECT_EQ(moves, 0);
 }
 
 TEST_P(EitherRole, InstanceThatStillFailsDoesNotWinDutyBackWithAFewMoreBlocks) {

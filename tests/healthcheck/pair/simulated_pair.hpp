@@ -42,6 +42,7 @@ public:
 
         [[nodiscard]] std::vector<validator::HealthCheck> checks() const override {
             std::vector<validator::HealthCheck> all{{Check::kInclusion, !(loses_on_duty && on_duty()), "scripted"}};
+            all.front().last_loss = last_loss;
             for (const Check id :
                  {Check::kBeaconNodes, Check::kHeadEvents, Check::kClock, Check::kCheckpoints, Check::kExecutionClients})
                 all.push_back({id, !failing.contains(id), "scripted"});
@@ -67,6 +68,7 @@ public:
         std::string name;
         std::set<Check> failing;
         bool loses_on_duty{false};
+        Slot last_loss{1};  // drain_view() stays in slot 0, so every outage ends in that slot
         bool signer_refuses{false};
         bool accepted{false};
         bool late{false};
