@@ -143,9 +143,11 @@ void RemoteSigner::on_fork_probe(const std::string& problem) {
 }
 
 void RemoteSigner::on_approved_result(ApprovedRequest request, const Result<Signature>& result) {
+    // An attestation does not show whether the signer signs blocks.
+    const bool keeps_failed_block = !request.is_block && failed_request_ && failed_request_->is_block;
     if (result) {
         last_signed_ = std::move(request.body);
-        failed_request_.reset();
+        if (!keeps_failed_block) failed_request_.reset();
         refused_at_.reset();
         return;
     }
@@ -155,7 +157,7 @@ void RemoteSigner::on_approved_result(ApprovedRequest request, const Result<Sign
     // An outdated signer responds to blocks with a server error, but still signs attestations.
     const bool may_be_outdated = request.is_block && result.error().code != ErrorCode::kTimeout && !unhealthy();
     if (!is_signer_failure(result.error()) || may_be_outdated) return;
-    failed_request_ = std::move(request);
+    if (!keeps_failed_block) failed_request_ = std::move(request);
     suspect_ = true;
 }
 

@@ -85,7 +85,7 @@ public:
     [[nodiscard]] bool needs_probe() const { return suspect_ || probe_passed_ != true; }
     // Only blocks and attestations reach a signer's slashing protection, so only they show that it is down or refuses.
     void on_approved_result(ApprovedRequest request, const Result<Signature>& result);
-    // Set if the last such message got no response or a server error for every key. Probes repeat it, until one succeeds.
+    // The last block, or else the last attestation, if it got no response or a server error for every key. Probes repeat it.
     [[nodiscard]] const std::optional<ApprovedRequest>& failed_request() const { return failed_request_; }
     void forget_failed_request() { failed_request_.reset(); }
     // Whether it refused the last such message for every key, and did so after `since`.

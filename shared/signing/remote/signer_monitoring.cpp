@@ -206,7 +206,8 @@ Task<Result<void>> RemoteSignerPool::repeat_failed_request(std::size_t index, Re
         const Result<Signature> repeated = co_await signer->sign_for_probe(failed->key, failed->body, start + options_.ahead);
         // A duty may have been signed meanwhile. A refusal shows that the database works.
         if (!repeated && is_signer_failure(repeated.error()) && signer->failed_request())
-            co_return with_context("it signs no blocks or attestations", repeated.error());
+            co_return with_context(failed->is_block ? "it signs no blocks" : "it signs no blocks or attestations",
+                                   repeated.error());
         if (repeated) probe_times_[index] = std::max(probe_times_[index].value_or(Duration{}), clock_.steady() - start);
     }
     signer->forget_failed_request();

@@ -421,6 +421,30 @@ TEST_F(SignerMonitoringTest, SlashingDatabaseDown_UnusableUntilTheFailedRequestS
     EXPECT_EQ(one.signer.counts.at("ATTESTATION 200"), 1U);
 }
 
+TEST_F(SignerMonitoringTest, UnusableSigner_StillGetsAttestations) {
+    One& one = add(0, 2);
+    open();
+    one.instead = fail_attestations_with(500);
+    EXPECT_FALSE(run(pool->sign_approved(attestation(pool->keys()))).has_value());
+    EXPECT_EQ(lost_after_examining(), 2U);
+    one.instead = nullptr;
+    EXPECT_TRUE(run(pool->sign_approved(attestation(pool->keys()))).has_value());
+}
+
+TEST_F(SignerMonitoringTest, FailedBlock_IsForgottenAfterABlock_ButNotAfterAnAttestation) {
+    RemoteSigner signer{clock, nullptr, {"http://signer.invalid"}, {}};
+    const auto report = [&signer](bool is_block, const Result<Signature>& result) {
+        signer.on_approved_result({PublicKey{}, std::make_shared<const std::string>(), is_block}, result);
+    };
+    const Result<Signature> timeout = failure(ErrorCode::kTimeout, "no response in time");
+    report(true, timeout);
+    report(false, timeout);
+    report(false, Signature{});
+    EXPECT_TRUE(signer.failed_request().value_or(RemoteSigner::ApprovedRequest{}).is_block);
+    report(true, Signature{});
+    EXPECT_FALSE(signer.failed_request().has_value());
+}
+
 TEST_F(SignerMonitoringTest, FailedRequestOfADeletedKey_IsNotRepeated) {
     One& one = add(0, 2);
     std::optional<PublicKey> deleted;
