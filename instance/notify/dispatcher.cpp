@@ -41,6 +41,11 @@ Duration retry_after_of(const net::HttpResponse& response) {
     return std::chrono::seconds{std::min(seconds, kMost)};
 }
 
+// A lost block is past, and an outage's lost blocks are reported during the recovery, while the effect still changes.
+bool states_current_effect(const Notification& notification) {
+    return notification.state == Notification::State::kEvent && notification.event != "proposal";
+}
+
 // A retry would get the same response: a wrong URL, token or chat, or a service that has moved.
 bool is_permanent_failure(int status) {
     return status == 301 || status == 308 || (status >= 400 && status < 500 && status != 408 && status != 429);
@@ -176,7 +181,7 @@ Task<void> NotificationDispatcher::run_queue(Queue& queue) {
         if (start >= paused_until_) message = queue.waiting.take(in_doubt_, start);
         Duration pause = kPause;
         if (message) {
-            if (message->notification.state == Notification::State::kEvent) message->notification.effect = effect_;
+            if (states_current_effect(message->notification)) message->notification.effect = effect_;
             const Duration timeout = queue.is_slow ? kSlowDeliveryTimeout : kDeliveryTimeout;
             queue.sending_since = start;
             const Delivery delivery = co_await send(queue.receiver, message->notification, message->when, timeout);

@@ -23,7 +23,7 @@ struct Notification {
     std::string event;  // such as "takeover" or "check"
     Severity severity{Severity::kInfo};
     std::string text;      // what follows `effect`
-    std::string effect{};  // a sentence that says whether the validators are working; empty in a test
+    std::string effect{};  // a sentence that says whether the validators are working; empty in a test and for a lost block
 
     // The rest describes problems.
     State state{State::kEvent};

@@ -30,7 +30,7 @@ class OrphanedBlock(RigTest):
         self.primary.process.wait_line(rf"slot {slot} \(epoch \d+\): block-proposal 1 of 1", TIMEOUT)
 
         notifications = wait_until(lambda: self.receiver.of("proposal"), TIMEOUT, "a notification")
-        self.assertEqual([f"The block of slot {slot} was published but is not in the chain"], [one["text"].split(". ")[1] for one in notifications])
+        self.assertEqual([f"The block of slot {slot} was published but is not in the chain"], [one["text"].split(". ")[0] for one in notifications])
         self.assertEqual(404, http_json.request("GET", f"{self.chain.nodes[0]}/eth/v1/beacon/blocks/{slot}/root")[0])
         self.assertRegex(self.primary.process.printed(),
                          rf"warning +Slot {slot}: our block was published but is not in the chain; validator \d+")

@@ -181,5 +181,14 @@ TEST_F(NotificationDispatcherTest, ErrorMessagesHaveNoSecrets) {
     }
 }
 
+TEST_F(NotificationDispatcherTest, AnEventStatesTheCurrentEffect_ButALostBlockDoesNot) {
+    dispatcher.set_effect("Working.");
+    dispatcher.enqueue({"takeover", Severity::kInfo, "Moved."});
+    dispatcher.enqueue({"proposal", Severity::kCritical, "Lost."});
+    time.advance(seconds{10});
+    EXPECT_THAT(services.delivered[kWorkingUrl],
+                testing::ElementsAre(HasSubstr("Working. Moved."), Not(HasSubstr("Working."))));
+}
+
 }  // namespace
 }  // namespace holdfast::instance
