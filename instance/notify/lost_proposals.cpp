@@ -14,6 +14,8 @@ namespace {
 constexpr std::size_t kReportedSlotsMax = 16;
 // An instance's record reaches the other one within this time. They may also learn of a loss a slot apart.
 constexpr Duration kRecordTravels = std::chrono::seconds{5};
+// An instance on duty has reported a loss within so many slots.
+constexpr std::uint64_t kReportSlots = 2;
 
 Notification describe_loss(const duties::DutyOutcome& outcome, duties::MissedReason reason) {
     const duties::MissedReasonText& why = text_of(reason);
@@ -76,11 +78,14 @@ std::vector<Notification> LostProposals::update(const healthcheck::StatusDocumen
     from_ = std::min(from_.value_or(*status.slot), *status.slot);
     const bool other_on_duty = !status.health.on_duty && other_is_on_duty(status);
     const bool other_may_send = hears_other || other_on_duty || (status.other && status.other->answers);
+    other_on_duty_unheard_ = other_on_duty && !hears_other ? *status.slot : std::min(other_on_duty_unheard_, *status.slot);
     std::vector<Notification> due;
     std::erase_if(waiting_, [&](const Waiting& one) {
         if (!is_unreported(one.outcome.slot)) return true;
         const duties::MissedReason reason = one.outcome.reason.value_or(duties::MissedReason::kNotSigned);
         const bool knows_reason = reason != duties::MissedReason::kOffDuty;
+        // The other instance had the time to report it, but could not say so. A later move of duty does not change that.
+        if (!knows_reason && one.outcome.slot + kReportSlots < other_on_duty_unheard_) return true;
         // A process that has just started may not have heard of the other instance yet.
         const bool waits = other_may_send || !knows_reason;
         const Duration wait = waits ? turn_of(status, knows_reason) * (status.slot_duration + kRecordTravels) : Duration{};

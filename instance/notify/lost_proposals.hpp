@@ -32,6 +32,7 @@ private:
     };
 
     std::optional<Slot> from_;
+    Slot other_on_duty_unheard_{};  // the last slot in which the other instance was on duty and its record did not arrive
     std::set<Slot> reported_;
     std::vector<Waiting> waiting_;
 

@@ -330,6 +330,22 @@ TEST_F(NotableEventsTest, ALostBlockOrPayloadIsReportedOnce_ByTheInstanceThatKno
     EXPECT_EQ(sent(), "secondary critical proposal") << "the primary has restarted, and knows nothing of it";
 }
 
+TEST_F(NotableEventsTest, ALossIsLeftToAnInstanceThatSendsNoRecord_AlsoAfterAFailover) {
+    secondary.status.slot = Slot{70};
+    secondary.hear(primary, false);
+    LostProposals& proposals = secondary.events.proposals();
+    EXPECT_TRUE(proposals.update(secondary.status, false).empty());
+    secondary.status.slot = Slot{80};
+    EXPECT_TRUE(proposals.update(secondary.status, false).empty());
+    std::swap(primary.status.health.on_duty, secondary.status.health.on_duty);
+    secondary.hear(primary, false);
+    lose(secondary, 77, duties::MissedReason::kOffDuty);
+    lose(secondary, 80, duties::MissedReason::kOffDuty);
+    secondary.status.steady_now += hours{1};
+    EXPECT_THAT(proposals.update(secondary.status, false),
+                testing::ElementsAre(testing::Field(&Notification::text, HasSubstr("slot 80"))));
+}
+
 TEST_F(NotableEventsTest, NoBlockIsReportedTwice_NorOneThatOnlyTheStandbyMisses) {
     using enum duties::MissedReason;
     EXPECT_EQ(sent(), "");
