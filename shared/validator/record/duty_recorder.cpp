@@ -18,12 +18,24 @@ constexpr std::size_t kFailedFetchesMax = 3;
 
 std::string share_text(std::size_t count, std::size_t all) { return std::to_string(count) + " of " + std::to_string(all); }
 
+// In ascending order.
+std::vector<ValidatorIndex> suspended_indices(const ValidatorSet& validators) {
+    std::vector<ValidatorIndex> indices;
+    if (validators.held_back() == 0) return indices;
+    for (const auto& [key, index] : validators.active_on_chain()) {
+        if (!validators.active().contains(key)) indices.push_back(index);
+    }
+    std::ranges::sort(indices);
+    return indices;
+}
+
 // Turns duties into the record's form, without those of other validators.
 class DueBuilder {
 public:
-    explicit DueBuilder(const ValidatorSet& validators) : validators_{validators} {}
+    DueBuilder(const ValidatorSet& validators, const Suspensions& suspensions, Slot slot)
+        : validators_{validators}, suspensions_{suspensions}, slot_{slot} {}
 
-    // `known_to_sign`: the engine has these duties, so their keys are ours and not suspended.
+    // `known_to_sign`: the engine has these duties, so their keys are ours.
     void add(std::span<const beacon::AttesterDuty> attesters, bool known_to_sign) {
         for (const beacon::AttesterDuty& duty : attesters) {
             if (!known_to_sign && !is_ours(duty)) continue;
@@ -31,13 +43,13 @@ public:
             Attester& attester = due.attesters.emplace_back(Attester{duty.validator_index});
             attester.position = static_cast<std::uint16_t>(duty.validator_committee_index);
             attester.committee = static_cast<std::uint8_t>(duty.committee_index.value);
-            attester.suspended = !known_to_sign && is_suspended(duty);
+            attester.suspended = is_suspended(duty);
         }
     }
-    void add(std::span<const beacon::ProposerDuty> proposers, Slot slot) {
-        const auto duty = std::ranges::find(proposers, slot, &beacon::ProposerDuty::slot);
+    void add(std::span<const beacon::ProposerDuty> proposers) {
+        const auto duty = std::ranges::find(proposers, slot_, &beacon::ProposerDuty::slot);
         // The genesis block has no proposer.
-        if (duty != proposers.end() && slot.value > 0 && is_ours(*duty))
+        if (duty != proposers.end() && slot_.value > 0 && is_ours(*duty))
             due.proposer = DueValidator{duty->validator_index, is_suspended(*duty)};
     }
     void add(std::span<const beacon::SyncDuty> members, bool known_to_sign) {
@@ -45,14 +57,13 @@ public:
             if (!known_to_sign && !is_ours(member)) continue;
             for (const std::uint64_t position : member.positions) {
                 if (position > UINT16_MAX) continue;
-                due.sync_seats.push_back(
-                    {member.validator_index, static_cast<std::uint16_t>(position), !known_to_sign && is_suspended(member)});
+                due.sync_seats.push_back({member.validator_index, static_cast<std::uint16_t>(position), is_suspended(member)});
             }
         }
     }
-    void add(std::span<const beacon::PtcDuty> members, Slot slot) {
+    void add(std::span<const beacon::PtcDuty> members) {
         for (const beacon::PtcDuty& member : members) {
-            if (member.slot == slot && is_ours(member))
+            if (member.slot == slot_ && is_ours(member))
                 due.payload_attesters.push_back({member.validator_index, is_suspended(member)});
         }
     }
@@ -61,6 +72,8 @@ public:
 
 private:
     const ValidatorSet& validators_;
+    const Suspensions& suspensions_;
+    Slot slot_;
 
     template <class Duty>
     [[nodiscard]] bool is_ours(const Duty& duty) const {
@@ -69,7 +82,7 @@ private:
     }
     template <class Duty>
     [[nodiscard]] bool is_suspended(const Duty& duty) const {
-        return !validators_.active().contains(duty.key);
+        return suspensions_.covers(duty.validator_index, slot_);
     }
 };
 
@@ -86,6 +99,15 @@ DutyRecorder::DutyRecorder(duties::DutyParts parts, Sources sources, RecordHooks
 void DutyRecorder::follow(TaskGroup& background) {
     background.spawn("record of duties", run());
     background.spawn("duties for the record", fetch_missing());
+}
+
+void DutyRecorder::begin_slot(Slot slot) {
+    record_.begin_slot(slot, sources_.on_duty());
+    note_suspensions(slot);
+}
+
+void DutyRecorder::note_suspensions(Slot slot) {
+    suspensions_.note(slot, suspended_indices(sources_.validators), sources_.validators.active_on_chain().size());
 }
 
 bool DutyRecorder::sees_chain() const {
@@ -134,6 +156,7 @@ void DutyRecorder::update() {
     const Slot current = now();
     if (parts_.nodes.fit_count() == 0) record_.explain_unsigned(current, duties::MissedReason::kTooFewNodes);
     if (sources_.is_holding()) record_.explain_unsigned(current, duties::MissedReason::kChainSplit);
+    note_suspensions(current);
     follow_chain();
     check_bases();
     for (const auto& [slot, record] : record_.slots()) {
@@ -248,22 +271,22 @@ void DutyRecorder::add_duties(Slot slot, const Fetched* fetched, bool from_engin
     const duties::SyncMembers& members = sources_.duties.sync_members();
     // The next slot's committee signs.
     const Epoch sync_epoch = parts_.epoch_of(slot + 1);
-    DueBuilder builder{sources_.validators};
+    DueBuilder builder{sources_.validators, suspensions_, slot};
     if (members.exist()) builder.add(members.at(sync_epoch), true);
     if (from_engine) {
         const std::vector<beacon::AttesterDuty> attesters = sources_.duties.attester_duties().book().at(slot);
         record_.learn_committees(attesters);
         builder.add(attesters, true);
-        builder.add(sources_.duties.outlook().all(epoch).duties, slot);
-        builder.add(sources_.duties.payload_duties().members_at(slot), slot);
+        builder.add(sources_.duties.outlook().all(epoch).duties);
+        builder.add(sources_.duties.payload_duties().members_at(slot));
     }
     if (fetched != nullptr) {
         const std::span attesters{std::ranges::lower_bound(fetched->attesters, slot, {}, &beacon::AttesterDuty::slot),
                                   std::ranges::upper_bound(fetched->attesters, slot, {}, &beacon::AttesterDuty::slot)};
         record_.learn_committees(attesters);
         builder.add(attesters, false);
-        builder.add(fetched->proposers, slot);
-        builder.add(fetched->payload_attesters, slot);
+        builder.add(fetched->proposers);
+        builder.add(fetched->payload_attesters);
         if (members.exist() && members.first_of_period(sync_epoch) == members.first_of_period(epoch))
             builder.add(fetched->sync_members, false);
     }
@@ -301,14 +324,11 @@ Task<void> DutyRecorder::fetch_suspended() {
     const Epoch epoch = parts_.epoch_of(now());
     if (suspended_ && suspended_->epoch != epoch) suspended_.reset();
     if (knows_suspended(epoch) || !head_has_reached(epoch)) co_return;
-    std::vector<ValidatorIndex> indices;
-    for (const auto& [key, index] : sources_.validators.active_on_chain()) {
-        if (!sources_.validators.active().contains(key)) indices.push_back(index);
-    }
-    std::ranges::sort(indices);
+    std::vector<ValidatorIndex> indices = suspended_indices(sources_.validators);
     std::optional<Fetched> fetched = co_await fetch(epoch, std::move(indices));
     if (!fetched) co_return;
     suspended_ = std::move(fetched);
+    note_suspensions(now());
     for (const auto& [slot, record] : record_.slots()) {
         if (parts_.epoch_of(slot) == epoch && !record.duties_known()) add_known_duties(slot);
     }
@@ -375,8 +395,8 @@ Task<void> DutyRecorder::look_back() {
             co_await parts_.nodes.proposer_duties(epoch, parts_.clock.steady() + call_timeout_);
         if (!proposers) continue;
         for (const Slot slot : slots) {
-            DueBuilder builder{sources_.validators};
-            builder.add(proposers.value().duties, slot);
+            DueBuilder builder{sources_.validators, suspensions_, slot};
+            builder.add(proposers.value().duties);
             if (builder.due.proposer) record_.add_earlier_proposal(slot, builder.due.proposer->validator);
         }
     }

@@ -13,6 +13,7 @@
 #include "shared/validator/recent_heads.hpp"
 #include "shared/validator/record/duty_record.hpp"
 #include "shared/validator/record/followed_chain.hpp"
+#include "shared/validator/record/suspensions.hpp"
 #include "shared/validator/reports/outcome_window.hpp"
 
 namespace holdfast::validator {
@@ -46,7 +47,7 @@ public:
 
     // Tasks of `background`, which end by cancellation.
     void follow(TaskGroup& background);
-    void begin_slot(Slot slot) { record_.begin_slot(slot, sources_.on_duty()); }
+    void begin_slot(Slot slot);
     // This instance has gone on duty, so the outcome window begins anew.
     void judge_from(Slot slot) { window_ = OutcomeWindow{record_.slots_per_epoch(), slot}; }
     void on_published(const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& published);
@@ -87,6 +88,7 @@ private:
     Duration call_timeout_;
     DutyRecord record_;
     FollowedChain chain_;
+    Suspensions suspensions_;
     OutcomeWindow window_;
     RecordFindings findings_;
     std::map<Epoch, Basis> bases_;
@@ -101,6 +103,7 @@ private:
     [[nodiscard]] bool knows_suspended(Epoch epoch) const;
     Task<void> run();
     void update();
+    void note_suspensions(Slot slot);
     void follow_chain();
     void request_blocks();
     void evaluate();

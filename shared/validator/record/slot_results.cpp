@@ -27,6 +27,11 @@ bool is_shown_by_blocks(DutyKind kind) {
            kind == DutyKind::kSyncMessage;
 }
 
+// An outage of the beacon nodes causes a doppelganger wait, and the duty would be lost without that wait too.
+MissedReason reason_while_suspended(MissedReason unsigned_reason) {
+    return unsigned_reason == MissedReason::kTooFewNodes ? unsigned_reason : MissedReason::kSuspended;
+}
+
 }  // namespace
 
 // Groups the duties that have the same kind, result and reason.
@@ -75,8 +80,10 @@ std::string SlotRecord::detail_of(DutyKind kind, MissedReason reason) const {
 }
 
 MissedReason SlotRecord::reason_for(DutyKind kind, bool suspended) const {
+    // Reports of the other kinds may be about other validators.
+    const bool attempted = (kind == DutyKind::kProposal || kind == DutyKind::kEnvelope) && has_reported(kind);
     // A standby's own wait says nothing about the instance on duty.
-    if (suspended && unsigned_reason_ != MissedReason::kOffDuty) return MissedReason::kSuspended;
+    if (suspended && !attempted && unsigned_reason_ != MissedReason::kOffDuty) return reason_while_suspended(unsigned_reason_);
     if (const DutyFailure* failure = main_failure(kind)) return failure->reason;
     if (has_published(kind)) return MissedReason::kNotIncluded;
     // A hold stops only attestations.
@@ -86,7 +93,7 @@ MissedReason SlotRecord::reason_for(DutyKind kind, bool suspended) const {
 MissedReason SlotRecord::reason_for(const Attester& attester) const {
     if (attester.published) return MissedReason::kNotIncluded;
     if (attester.failure) return *attester.failure;
-    if (attester.suspended && unsigned_reason_ != MissedReason::kOffDuty) return MissedReason::kSuspended;
+    if (attester.suspended && unsigned_reason_ != MissedReason::kOffDuty) return reason_while_suspended(unsigned_reason_);
     if (waiting_ > 0) return MissedReason::kPublishFailed;
     // Such a report names no validators.
     const bool not_adoptable = std::ranges::count(failures_, MissedReason::kNotAdoptable, &DutyFailure::reason) > 0;

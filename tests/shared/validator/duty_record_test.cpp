@@ -5,6 +5,7 @@
 #include "shared/base/random.hpp"
 #include "shared/validator/record/findings.hpp"
 #include "shared/validator/record/followed_chain.hpp"
+#include "shared/validator/record/suspensions.hpp"
 #include "shared/validator/reports/outcome_window.hpp"
 #include "tests/shared/validator/recorded_chain.hpp"
 
@@ -61,6 +62,31 @@ TEST_F(DutyRecordTest, AMissHasTheBestKnownReason) {
     EXPECT_EQ(epochs.at(Epoch{10}).due, 16U);
     EXPECT_EQ(epochs.at(Epoch{10}).missed, 10U);
     EXPECT_EQ(record.first_included().value_or(IncludedAttestation{}).block, root_at(Slot{81}));
+}
+
+TEST_F(DutyRecordTest, ASuspensionHidesNeitherAnOutageNorAFailure) {
+    run(1);
+    lose([this] { record.explain_unsigned(slot, Reason::kTooFewNodes); }, true);
+    begin_proposal();
+    report(Kind::kProposal, Reason::kNoBlock);
+    record.doubt_duties(slot);
+    add_due(slot, {.proposer = DueValidator{kProposer, true}});
+    end();
+    run(24);
+    EXPECT_THAT(attestations(81), ElementsAre("missed too_few_nodes 2"));
+    EXPECT_THAT(final_results(82, Kind::kProposal), ElementsAre("missed no_block 1"));
+}
+
+TEST(Suspensions, CoverTheirOwnSlots_AlsoAfterTheyHaveEnded) {
+    const std::vector<ValidatorIndex> waiting{ValidatorIndex{3}};
+    Suspensions suspensions;
+    suspensions.note(Slot{9}, {}, 16);
+    suspensions.note(Slot{10}, waiting, 16);
+    suspensions.note(Slot{11}, waiting, 16);
+    suspensions.note(Slot{12}, {}, 16);
+    for (std::uint64_t slot = 9; slot <= 12; ++slot)
+        EXPECT_EQ(suspensions.covers(waiting.front(), Slot{slot}), slot == 10 || slot == 11) << slot;
+    EXPECT_FALSE(suspensions.covers(ValidatorIndex{4}, Slot{10}));
 }
 
 TEST_F(DutyRecordTest, ADutyThatHangsIsInTheFigureAfterItsSlot) {
