@@ -201,7 +201,9 @@ HealthCheck EngineChecks::check_last_duties() const {
     const Epoch now = parts_.nodes.spec().epoch_of(parts_.slots.slot_at(parts_.clock.now()));
     const bool current = last_reports_.front().epoch <= now && now <= last_reports_.front().epoch + 1;
     const bool bad = current && last_reports_.size() == 2 && std::ranges::all_of(last_reports_, failed);
-    return {.id = Check::kLastDuties, .ok = !bad, .detail = describe(last_reports_.front()),
+    return {.id = Check::kLastDuties,
+            .ok = !bad,
+            .detail = describe(last_reports_.front()),
             .last_loss = last_reports_.front().slot};
 }
 

@@ -28,7 +28,7 @@ struct HealthCheck {
     std::optional<WallTime> planned_until{};
     std::optional<Check> cause{};                  // a check that says the same, if it fails too
     std::optional<health::ProblemCode> problem{};  // if the check can fail for several reasons
-    std::optional<Slot> last_loss{};  // if it fails for lost duties: the latest slot with one
+    std::optional<Slot> last_loss{};               // if it fails for lost duties: the latest slot with one
 
     // While it fails.
     [[nodiscard]] health::Impact impact() const {
