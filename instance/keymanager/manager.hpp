@@ -230,7 +230,14 @@ private:
     Task<void> refuse_keys_in_use_elsewhere(std::shared_ptr<DeleteRequest> request);
     Task<void> erase_requested_keys(std::shared_ptr<DeleteRequest> request, bool remote);
 
-    Task<Result<bool>> apply_keys(std::shared_ptr<SyncMessage> update);
+    // The steps of reading a sync message. Those that merge rows return whether any has changed.
+    void drop_known_keys(SyncMessage& update) const;
+    // Merges either the key rows that come with a new keystore, or the others.
+    bool merge_keys(const SyncMessage& update, bool with_keystore);
+    // Settings and deletions take effect even if the disk fails.
+    bool merge_without_files(const SyncMessage& update, bool synchronized);
+    Task<void> remove_keystores(std::shared_ptr<SyncMessage> update);
+    Task<Result<bool>> add_keystores(std::shared_ptr<SyncMessage> update);
     static std::unique_ptr<Result<SyncMessage>> parse_sync_message(const std::string& text);
     Task<void> store_followed(std::shared_ptr<SyncMessage> update);
 };

@@ -177,51 +177,79 @@ Task<bool> Manager::wait_until_synchronized(SteadyTime deadline) {
     co_return is_synchronized();
 }
 
-// Keystores are written before their rows are applied, and removed afterwards.
-Task<Result<bool>> Manager::apply_keys(std::shared_ptr<SyncMessage> update) {
-    std::erase_if(update->keys, [this](const auto& row) {
+void Manager::drop_known_keys(SyncMessage& update) const {
+    std::erase_if(update.keys, [this](const auto& row) {
         const KeyRow* known = key_registry_.find(row.first);
         return known != nullptr && !row.second.replaces(*known);
     });
-    if (update->keys.empty()) co_return false;
     // Some tools import the same keys on both instances. A keystore in use is never rewritten, because a crash between writing
     // its two files would corrupt it.
-    std::erase_if(update->opened, [this](const auto& one) {
+    std::erase_if(update.opened, [this](const auto& one) {
         const KeyRow* known = key_registry_.find(one.first);
         return known != nullptr && known->state == KeyState::kUsed && !known->remote;
     });
-    std::vector<PublicKey> opened_keys;
-    for (const auto& [key, row] : update->keys) {
-        if (update->opened.contains(key)) opened_keys.push_back(key);
-    }
-    std::function<Result<void>(std::size_t)> store = [files = files_, update, opened_keys](std::size_t i) {
-        return files.store(update->opened.at(opened_keys[i]).secret, opened_keys[i]);
-    };
-    const Result<void> stored = co_await deps_.disk.writer().try_each(opened_keys.size(), std::move(store));
-    HOLDFAST_CO_TRY(stored);
+}
+
+bool Manager::merge_keys(const SyncMessage& update, bool with_keystore) {
     signing::LoadedKeys added;
     std::vector<PublicKey> removed_keys;
-    for (const auto& [key, row] : update->keys) {
-        if (!key_registry_.merge(key, row, update->from)) continue;
-        const auto opened = update->opened.find(key);
-        if (opened != update->opened.end()) {
-            added.vault.add(opened->second.secret.view());
+    std::size_t merged = 0;
+    for (const auto& [key, row] : update.keys) {
+        if (update.opened.contains(key) != with_keystore || !key_registry_.merge(key, row, update.from)) continue;
+        ++merged;
+        if (with_keystore) {
+            added.vault.add(update.opened.at(key).secret.view());
             added.keys.push_back(key);
         } else if (row.state != KeyState::kUsed) {
             removed_keys.push_back(key);
         }
     }
-    // Stop signing immediately; removing the files may take longer.
+    if (merged == 0) return false;
     if (!removed_keys.empty()) hooks_.remove(removed_keys);
     if (!added.keys.empty()) hooks_.add(added);
     hooks_.use_remote(remote_keys());
-    log_info("Synchronised keys from {}: {} added, {} removed", update->from, update->keys.size() - removed_keys.size(),
-             removed_keys.size());
+    log_info("Synchronised keys from {}: {} added, {} removed", update.from, merged - removed_keys.size(), removed_keys.size());
+    return true;
+}
+
+bool Manager::merge_without_files(const SyncMessage& update, bool synchronized) {
+    const bool keys = merge_keys(update, false);
+    bool choices = false;
+    for (const auto& [key, row] : update.choices) choices = key_registry_.merge(key, row, update.from) || choices;
+    choices = key_registry_.merge(update.alarms) || choices;
+    partner_fees_ = update.fees;
+    choices = apply_edited_options(synchronized) || choices;
+    if (!keys && !choices) return false;
+    unsaved_ = true;
+    notify_changed(keys, true);
+    return true;
+}
+
+// Keystores are written before their rows are applied.
+Task<Result<bool>> Manager::add_keystores(std::shared_ptr<SyncMessage> update) {
+    std::vector<PublicKey> opened_keys;
+    for (const auto& [key, row] : update->keys) {
+        if (update->opened.contains(key)) opened_keys.push_back(key);
+    }
+    if (opened_keys.empty()) co_return false;
+    std::function<Result<void>(std::size_t)> store = [files = files_, update, opened_keys](std::size_t i) {
+        return files.store(update->opened.at(opened_keys[i]).secret, opened_keys[i]);
+    };
+    const Result<void> stored = co_await deps_.disk.writer().try_each(opened_keys.size(), std::move(store));
+    HOLDFAST_CO_TRY(stored);
+    if (!merge_keys(*update, true)) co_return false;
+    unsaved_ = true;
+    notify_changed(true, true);
+    co_return true;
+}
+
+Task<void> Manager::remove_keystores(std::shared_ptr<SyncMessage> update) {
     std::vector<PublicKey> gone;
     for (const auto& [key, row] : update->keys) {
         // An instance that deletes a remote key has copied no keystore, and may not know of this one.
         if (row.state == KeyState::kGone && !row.remote) gone.push_back(key);
     }
+    if (gone.empty()) co_return;
     std::function<Result<void>(std::size_t)> clean = [files = files_, gone](std::size_t i) -> Result<void> {
         const Result<void> removed = files.remove(gone[i]);
         if (!removed) log_warn("{}", removed.error().message);
@@ -229,7 +257,6 @@ Task<Result<bool>> Manager::apply_keys(std::shared_ptr<SyncMessage> update) {
     };
     // The next start removes what is left.
     co_await deps_.disk.writer().try_each(gone.size(), std::move(clean));
-    co_return true;
 }
 
 // Nothing but a replacement needs the file, so a failure only causes another attempt at the next message.
@@ -257,20 +284,19 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
     const auto known = partners_.find(update->from);
     const bool restarted = known != partners_.end() && !known->second.run.empty() && known->second.run != update->run;
     if (restarted) key_registry_.forget_origin(update->from);
-    const Result<bool> keys = co_await apply_keys(update);
-    if (!keys) co_return keys.error();
-    bool choices = false;
-    for (const auto& [key, row] : update->choices) choices = key_registry_.merge(key, row, update->from) || choices;
-    choices = key_registry_.merge(update->alarms) || choices;
-    partner_fees_ = update->fees;
     // Only a message that knows this run has all rows that a restart may have lost.
     const bool synchronized = update->known_run == deps_.run && !restarted && !update->more;
-    choices = apply_edited_options(synchronized) || choices;
-    const bool is_new = key_registry_.add_partner(update->from);
-    if (keys.value() || choices || is_new || unsaved_) {
+    drop_known_keys(*update);
+    // A row takes effect when it is merged, because a repeated message changes nothing. It is confirmed once it is saved.
+    const bool merged = merge_without_files(*update, synchronized);
+    co_await remove_keystores(update);
+    const Result<bool> added = co_await add_keystores(update);
+    const bool is_new = added && key_registry_.add_partner(update->from);
+    if (is_new || unsaved_) {
         const Result<void> saved = co_await save();
         HOLDFAST_CO_TRY(saved);
     }
+    if (!added) co_return added.error();
     co_await store_followed(update);
     Partner& partner = partners_[update->from];
     partner.synchronized = synchronized;
@@ -280,8 +306,8 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
         std::exchange(partner.confirmed, update->known_run == deps_.run && !restarted ? update->known : 0);
     // A large import takes many messages.
     if (partner.confirmed > before || is_synchronized()) unconfirmed_since_.reset();
-    notify_changed(keys.value(), keys.value() || choices);
-    co_return SyncResult{update->from, keys.value() || choices || update->more || restarted};
+    changed_.notify_all();
+    co_return SyncResult{update->from, merged || added.value() || update->more || restarted};
 }
 
 }  // namespace holdfast::keymanager

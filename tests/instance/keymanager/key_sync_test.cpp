@@ -5,9 +5,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 
+#include "shared/base/file.hpp"
 #include "tests/instance/keymanager/managed_instance.hpp"
 
 namespace holdfast::keymanager {
@@ -86,6 +89,38 @@ TEST_F(KeySyncTest, AlarmsTravelEncrypted_AndTheLaterChangeOfEachWins) {
     EXPECT_EQ(primary.manager->files().load_alarms().values(), expected);
     EXPECT_EQ(secondary.manager->files().load_alarms().values(), expected);
     EXPECT_THAT(traffic, ::testing::Not(::testing::HasSubstr("secret")));
+}
+
+TEST_F(KeySyncTest, WhileNothingCanBeSaved_SettingsAndDeletionsTakeEffectButAreNotConfirmed) {
+    const auto send = [this](ManagedInstance& from, ManagedInstance& to) {
+        const std::string name = to.manager->dependencies().instance;
+        return env.run(to.manager->read_sync_message(env.run(from.manager->write_sync_message(name)).value()));
+    };
+    secondary.import({sealed(0), sealed(1)});
+    ASSERT_TRUE(send(secondary, primary));
+    ASSERT_TRUE(send(primary, secondary));
+    std::optional<Address> paid;
+    bool stopped = false;
+    primary.on_settings = [&] { paid = primary.manager->key_registry().choice(key_of(0)).fee_recipient; };
+    primary.on_keys = [&] { stopped = !primary.signs(key_of(1)); };
+    std::filesystem::rename(directory / "primary", directory / "away");
+    ASSERT_TRUE(write_private_file(directory / "primary", "not a folder"));
+    set(secondary, Setting::kFeeRecipient, {kLater});
+    secondary.remove(key_of(1));
+    secondary.import({sealed(2)});
+
+    EXPECT_FALSE(send(secondary, primary));
+    EXPECT_EQ(paid, kLater);
+    EXPECT_TRUE(stopped);
+    EXPECT_FALSE(primary.signs(key_of(2)));
+
+    std::filesystem::remove(directory / "primary");
+    std::filesystem::rename(directory / "away", directory / "primary");
+    EXPECT_TRUE(send(secondary, primary));
+    primary.start();
+    EXPECT_EQ(primary.manager->key_registry().choice(key_of(0)).fee_recipient, kLater);
+    EXPECT_FALSE(primary.signs(key_of(1)));
+    EXPECT_TRUE(primary.signs(key_of(2)));
 }
 
 TEST_F(KeySyncTest, TheTagIsConstantUntilTheOtherInstanceNeedsAMessage) {

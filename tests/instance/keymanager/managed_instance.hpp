@@ -141,6 +141,8 @@ public:
     std::set<std::string> retired;  // from the next restart on
     std::set<PublicKey> disabled;   // by a settings file
     std::function<void(const PublicKey&)> on_added;
+    std::function<void()> on_keys{[] {}};
+    std::function<void()> on_settings{[] {}};
     std::unique_ptr<StateFiles> disk;
     std::unique_ptr<Manager> manager;
 
@@ -159,6 +161,8 @@ public:
             for (const PublicKey& key : keys) local_keys_.erase(key);
         };
         hooks.use_remote = [this](const std::map<PublicKey, std::string>& keys) { remote = keys; };
+        hooks.on_keys = [this] { on_keys(); };
+        hooks.on_settings = [this] { on_settings(); };
         disk = std::make_unique<StateFiles>(env_.io.get_executor(), env_.clock, 0);
         ManagerDependencies deps{
             env_.clock, workers_, *disk, env_.protectors, test_chain(), name_, name_ + std::to_string(++runs_)};
