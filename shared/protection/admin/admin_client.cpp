@@ -7,6 +7,7 @@
 #include "shared/base/task_group.hpp"
 #include "shared/protection/quorum_overlap.hpp"
 #include "shared/protection/release_check.hpp"
+#include "shared/protection/reports/disk_header.hpp"
 #include "shared/protection/reports/error_message.hpp"
 
 namespace holdfast::protection {
@@ -16,6 +17,7 @@ namespace {
 constexpr Duration kRetryPauseFirst = std::chrono::milliseconds{200};
 constexpr Duration kRetryPauseMax = std::chrono::seconds{2};
 constexpr Duration kGraceAfterQuorum = std::chrono::seconds{2};
+constexpr Duration kDiskQueryInterval = std::chrono::seconds{5};
 
 bool is_worth_a_retry(const Error& error) { return is_unavailable(error.code) || error.code == ErrorCode::kTimeout; }
 
@@ -32,8 +34,9 @@ struct AdminClient::Round {
     std::shared_ptr<std::set<std::string>> supported;
     std::vector<std::string> urls{};  // in the order of `results`
     std::vector<MemberResult> results{};
-    std::size_t finished{0};
-    std::size_t pausing{0};  // members between two attempts
+    std::set<std::size_t> finished{};
+    std::map<std::size_t, DiskFault> faulty_disks{};  // of the members that are no longer waited for
+    std::size_t pausing{0};                           // members between two attempts
     Notifier changed{};
 
     Round(const AdminClient& client, std::vector<AdminRequest> to_send, Reader read, CallOptions chosen)
@@ -52,9 +55,11 @@ struct AdminClient::Round {
         }
     }
 
-    [[nodiscard]] bool satisfied() const {
-        return options.quorum_suffices && static_cast<std::size_t>(std::ranges::count_if(results, &MemberResult::ok)) >= quorum;
+    [[nodiscard]] bool has_quorum() const {
+        return static_cast<std::size_t>(std::ranges::count_if(results, &MemberResult::ok)) >= quorum;
     }
+    [[nodiscard]] bool satisfied() const { return options.quorum_suffices && has_quorum(); }
+    [[nodiscard]] bool awaits(std::size_t index) const { return !finished.contains(index) && !faulty_disks.contains(index); }
 
     [[nodiscard]] net::HttpRequest http_request(std::size_t index, const AdminRequest& request) const {
         net::HttpRequest made;
@@ -64,6 +69,39 @@ struct AdminClient::Round {
         if (!request.body.empty()) made.headers.push_back({"content-type", std::string{kJsonType}});
         made.body = request.body;
         return made;
+    }
+
+    // A request that needs a faulty disk gets no response, but the member's status names the fault.
+    static Task<void> watch_disk(std::shared_ptr<Round> round, std::size_t index) {
+        const AdminRequest status{.path = "/v1/status"};
+        while (round->awaits(index)) {
+            co_await sleep_for(round->clock, kDiskQueryInterval);
+            net::HttpRequest request = round->http_request(index, status);
+            const SteadyTime deadline = round->clock.steady() + kDiskQueryInterval;
+            const Result<net::HttpResponse> response = co_await round->http.send(std::move(request), deadline);
+            if (!response) continue;
+            const DiskFault fault = parse_disk_header(net::find_header(response.value().headers, kDiskHeader).value_or(""));
+            if (fault != DiskFault::kNone) round->faulty_disks.emplace(index, fault);
+        }
+        round->changed.notify_all();
+    }
+
+    // Once a quorum has succeeded: waits for the other members, unless they report a faulty disk.
+    static Task<void> wait_for_working_disks(std::shared_ptr<Round> round, TaskGroup& group) {
+        for (std::size_t i = 0; i < round->results.size(); ++i) {
+            if (round->awaits(i)) group.spawn("watch protector's disk", watch_disk(round, i));
+        }
+        for (std::size_t i = 0; i < round->results.size(); ++i) {
+            while (round->awaits(i)) co_await round->changed.wait();
+        }
+    }
+
+    void report_faulty_disks() {
+        for (const auto& [index, fault] : faulty_disks) {
+            if (!results[index].ok) results[index].problem = "its disk is " + std::string{disk_header_value(fault)};
+        }
+        if (options.progress && !faulty_disks.empty() && finished.size() < results.size())
+            options.progress(results.size(), results.size());
     }
 };
 
@@ -127,8 +165,8 @@ Task<void> AdminClient::call_member(std::shared_ptr<Round> round, std::size_t in
         if (round->satisfied()) break;
         pause = std::min(2 * pause, kRetryPauseMax);
     }
-    ++round->finished;
-    if (round->options.progress) round->options.progress(round->finished, round->results.size());
+    round->finished.insert(index);
+    if (round->options.progress) round->options.progress(round->finished.size(), round->results.size());
     round->changed.notify_all();
 }
 
@@ -141,14 +179,16 @@ Task<std::vector<MemberResult>> AdminClient::fan_out(std::vector<AdminRequest> r
         group.spawn("call protector", call_member(round, i));
         if (round->options.sequential) co_await group.join();
     }
-    while (round->finished < count && !round->satisfied()) co_await round->changed.wait();
+    while (round->finished.size() < count && !round->has_quorum()) co_await round->changed.wait();
+    if (!round->options.quorum_suffices) co_await Round::wait_for_working_disks(round, group);
     const SteadyTime grace_ends = clock_.steady() + kGraceAfterQuorum;
-    bool in_time = true;
-    while (in_time && round->finished + round->pausing < count) {
+    bool in_time = round->options.quorum_suffices;
+    while (in_time && round->finished.size() + round->pausing < count) {
         in_time = co_await round->changed.wait_until(clock_, grace_ends);
     }
     group.cancel();
     co_await group.join();
+    round->report_faulty_disks();
     co_return std::move(round->results);
 }
 

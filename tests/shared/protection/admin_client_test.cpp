@@ -8,6 +8,7 @@
 
 #include "shared/base/task_group.hpp"
 #include "shared/base/virtual_clock.hpp"
+#include "shared/protection/reports/disk_header.hpp"
 #include "tests/shared/protection/protection_fixtures.hpp"
 
 namespace holdfast::protection {
@@ -25,6 +26,8 @@ struct MockMember {
     std::vector<Halt> halts{};
     std::size_t requests{0};
     std::string version{"holdfast-protector 0.5.0+cd8e1f7"};
+    Duration store_delay{};  // of requests other than the status
+    std::string disk{};
 };
 
 class MockMembers final : public net::HttpClient {
@@ -39,9 +42,13 @@ public:
         ++member.requests;
         if (member.down) co_return failure(ErrorCode::kNobodyThere, "connection refused");
         const Duration left = deadline - clock_.steady();
-        co_await sleep_for(clock_, std::min(member.delay, left));
-        if (member.delay > left) co_return failure(ErrorCode::kTimeout, "timeout");
-        co_return respond(member, request.url.substr(slash));
+        const std::string path = request.url.substr(slash);
+        const Duration delay = member.delay + (path == "/v1/status" ? Duration{} : member.store_delay);
+        co_await sleep_for(clock_, std::min(delay, left));
+        if (delay > left) co_return failure(ErrorCode::kTimeout, "timeout");
+        net::HttpResponse response = respond(member, path);
+        if (!member.disk.empty()) response.headers.push_back({std::string{kDiskHeader}, member.disk});
+        co_return response;
     }
     Task<Result<void>> stream(net::HttpRequest /*request*/, Duration /*silence_max*/,
                               std::function<bool(std::string_view)> /*on_data*/) override {
@@ -99,6 +106,17 @@ struct AdminClientTest : testing::Test {
         return replies;
     }
 };
+
+TEST_F(AdminClientTest, AMemberWithAHungDisk_IsAwaitedOnlyIfTheQuorumNeedsIt) {
+    const CallOptions options{.timeout = seconds{300}};
+    members.at["p1"].store_delay = seconds{60};
+    EXPECT_EQ(count_ok(run(records_call({key(1)}), options, seconds{61})), 4U) << "a long transfer is no fault";
+    members.at["p1"].disk = "slow";
+    const auto replies = run(records_call({key(1)}), options, seconds{6});
+    EXPECT_EQ(list_problems(replies), "p1: its disk is slow");
+    members.at["p2"].down = true;
+    EXPECT_EQ(count_ok(run(records_call({key(1)}), options, seconds{61})), 3U);
+}
 
 TEST_F(AdminClientTest, ProtectorAtTwoAddressesCountsOnce_EvenWithoutRecords) {
     members.at["p2"].node = "p1";
