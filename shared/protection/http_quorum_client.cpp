@@ -288,6 +288,9 @@ Decision HttpQuorumClient::conclude(Round& round) {
                                                    : Denial::Kind::kNoQuorum;
         decision.denials.push_back(
             {round.keys[i], kind, round.tally.explain(i, round.explain), round.tally.record(i), round.tally.bounded(i)});
+        // The instance stops a halted key as soon as it learns of the halt. A conflicting record is still reported.
+        decision.denials.back().suspended =
+            kind == Denial::Kind::kRefused && round.tally.halted(i) && round.tally.record(i).index() == 0;
         decision.denials.back().preceded = options_.ordered && round.place == Round::Place::kSecond;
     }
     return decision;

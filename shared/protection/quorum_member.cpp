@@ -88,6 +88,8 @@ Result<std::string> QuorumMember::take_body(Result<net::HttpResponse> response, 
     const DiskFault disk = parse_disk_header(net::find_header(response.value().headers, kDiskHeader).value_or(""));
     // A slow disk explained the timeouts, and has recovered.
     if (std::exchange(status_.disk, disk) == DiskFault::kSlow && disk == DiskFault::kNone) timeouts_ = 0;
+    // On a full disk it may fail to record a halt, and still approve. If it approves nothing, its state says so.
+    if (disk != DiskFault::kNone && response.value().status == kServiceUnavailable) idles_ = true;
     if (response.value().status == kConflict) status_.foreign = true;
     if (!response.value().ok()) return status_failure(response.value());
     // The time of an answer that was read late says little.

@@ -37,6 +37,7 @@ struct FakeProtector {
     net::Headers headers;  // added to each response
     std::map<PublicKey, ValidatorRecord> records;
     std::set<PublicKey> halted;
+    bool saves_halts{true};
     Heartbeats heartbeats;
     std::optional<Epoch> records_from;   // sent with a promise
     std::vector<net::HttpRequest> seen;  // requests with verdicts, as they came
@@ -51,7 +52,7 @@ struct FakeProtector {
         if (path.starts_with("/v1/attestations")) return attestations(request);
         if (path.starts_with("/v1/blocks")) return blocks(request);
         if (path.starts_with("/v1/generations")) return generation(request);
-        if (path.starts_with("/v1/halts?")) return halts(request);
+        if (path.starts_with("/v1/halts?")) return saves_halts ? halts(request) : net::make_error(503, "cannot record halts");
         if (path.starts_with("/v1/heartbeats")) return heartbeat(request, now);
         if (path.starts_with("/v1/records?target_epoch=")) return records_of(path);
         return net::make_error(404, "no such path");

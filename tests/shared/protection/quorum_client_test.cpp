@@ -51,7 +51,7 @@ TEST_F(QuorumClientTest, HaltedAtTheMembers_KnownFromTheFirstRefusalUntilItIsLif
     };
     halt(true);
     EXPECT_FALSE(client->is_halted(keys(2)[0]));
-    decide(attestation_data(1, 2, 3), keys(2));
+    EXPECT_TRUE(decide(attestation_data(1, 2, 3), keys(2)).denials.at(0).suspended) << "a halt suggests no second client";
     EXPECT_TRUE(client->is_halted(keys(2)[0]));
     EXPECT_FALSE(client->is_halted(keys(2)[1]));
     halt(false);
@@ -208,6 +208,13 @@ TEST_F(QuorumClientTest, StalledProtector_IsReachableAndUnavailable) {
     EXPECT_TRUE(client->members()[0].reachable);
     EXPECT_EQ(client->members()[0].state, "stalled");
     EXPECT_FALSE(client->members()[0].votes());
+}
+
+TEST_F(QuorumClientTest, AProtectorThatCannotSaveAHalt_StillApproves) {
+    protector(1).headers = {{"holdfast-disk", "full"}};
+    protector(1).saves_halts = false;
+    EXPECT_TRUE(run(client->halt(protection::HaltReason::kMoved, keys(1), clock.steady() + seconds{1})));
+    EXPECT_TRUE(client->members()[0].votes());
 }
 
 TEST_F(QuorumClientTest, AReportedDiskFault_OutlastsATimeout_ButNotTheProtector) {
