@@ -7,6 +7,7 @@
 
 #include "shared/base/time_text.hpp"
 #include "shared/page/number_text.hpp"
+#include "shared/protection/reports/disk_header.hpp"
 
 namespace holdfast::healthcheck {
 
@@ -26,7 +27,13 @@ std::optional<Duration> quorum_latency(const Protectors& protectors, std::size_t
     return latencies[quorum - 1];
 }
 
+// A request that times out at its disk leaves it unreachable until the next heartbeat.
+bool is_stopped_by_disk(const MemberStatus& member) {
+    return member.disk != DiskFault::kNone && (member.unresponsive || !member.decides());
+}
+
 std::string availability_label(const MemberStatus& member, WallTime now) {
+    if (is_stopped_by_disk(member)) return "disk " + std::string{protection::disk_header_value(member.disk)};
     if (member.votes()) return "available";
     if (!member.reachable) return "unreachable";
     if (member.attests_from) return "available from " + clock_text(*member.attests_from, now);
@@ -35,7 +42,7 @@ std::string availability_label(const MemberStatus& member, WallTime now) {
 }
 
 void write_protector(Html& html, const MemberStatus& member, WallTime now, const MachineNames& machines) {
-    const bool good = member.votes();
+    const bool good = member.votes() && !is_stopped_by_disk(member);
     html.element("tr", {{"class", good ? "" : "bad"}}, [&] {
         html.element("th", {{"scope", "row"}}, machines.label(member.name));
         html.element("td", {}, [&] { page::write_mark(html, good, availability_label(member, now)); });

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "shared/base/disk_state.hpp"
 #include "shared/base/file_thread.hpp"
 #include "shared/base/notifier.hpp"
 
@@ -16,17 +17,17 @@ namespace holdfast::instance {
 // Work returns a Result, and must own all that it uses.
 class DatabaseThread {
 public:
-    // `threads`: 1, or 0 to work in place.
-    DatabaseThread(Executor executor, Clock& clock, std::size_t threads)
-        : clock_{clock}, thread_{std::move(executor), clock, threads} {}
+    // `threads`: 1, or 0 to work in place. `disk` reports the state of the database's disk, and may be empty.
+    DatabaseThread(Executor executor, Clock& clock, std::size_t threads, std::function<DiskState()> disk = {})
+        : clock_{clock}, disk_{std::move(disk)}, thread_{std::move(executor), clock, threads} {}
 
     // For recording. It waits as long as the disk takes.
     template <class Work>
     auto run(Work work) {
         return thread_.run(std::move(work));
     }
-    // For requests. They take turns, so that recording waits for at most one. After `limit`, the result is kTimeout, and the
-    // work is skipped unless it has begun.
+    // For requests. They take turns, so that recording waits for at most one. After `limit`, or once the disk is known to
+    // hang, the result is kTimeout, and the work is skipped unless it has begun.
     template <class Work>
     auto run_within(Duration limit, Work work) -> Task<decltype(work())> {
         const auto result = std::make_shared<std::optional<decltype(work())>>();
@@ -35,16 +36,19 @@ public:
             return false;
         };
         const bool done = co_await perform(limit, std::move(step));
-        if (!done) co_return failure(ErrorCode::kTimeout, "the history database is busy, or its disk hangs");
+        if (!done) co_return timeout_error();
         co_return std::move(**result);
     }
 
 private:
     Clock& clock_;
+    std::function<DiskState()> disk_;
     Notifier finished_;
     std::shared_ptr<FileThread::Job> request_;  // the latest one that had its turn
     FileThread thread_;
 
+    [[nodiscard]] bool waits_for_slow_disk() const;
+    [[nodiscard]] Error timeout_error() const;
     Task<bool> perform(Duration limit, std::function<bool()> step);
 };
 

@@ -97,7 +97,7 @@ Earnings::Earnings(Dependencies deps, std::string path, Duration keep)
       calendar_{slots_.genesis(), slot_duration_, slots_per_epoch_},
       file_{std::move(path), deps_.nodes.genesis().validators_root, calendar_.epochs_in(keep), calendar_},
       schedule_{slots_per_epoch_, calendar_.epochs_in(keep)},
-      disk_{deps_.executor, deps_.clock, deps_.threads} {}
+      disk_{deps_.executor, deps_.clock, deps_.threads, deps_.disk} {}
 
 const Earnings::Observed& Earnings::observed_for(Epoch epoch) const {
     const auto found = observed_.find(epoch);

@@ -40,6 +40,7 @@ public:
         std::function<const validator::ValidatorSet&()> validators;
         // For the database and for rendering, so that a long report never occupies a thread that signs. 0 or 1.
         std::size_t threads{1};
+        std::function<DiskState()> disk{};  // may be empty
     };
     // Everything passed must outlive the object and run(). `path`: the database file; `keep`: how long epochs are kept.
     Earnings(Dependencies deps, std::string path, Duration keep);

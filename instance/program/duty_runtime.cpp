@@ -166,6 +166,7 @@ void DutyRuntime::add_sources(validator::EngineHooks& hooks) {
 void DutyRuntime::add_earnings(validator::EngineHooks& hooks) {
     auto validators = [this]() -> const validator::ValidatorSet& { return engine_->validators(); };
     Earnings::Dependencies deps{context_.executor, context_.clock, *nodes_, std::move(validators)};
+    deps.disk = [this] { return context_.files.state(); };
     earnings_ = std::make_unique<Earnings>(std::move(deps), context_.settings.data_dir + "/earnings.sqlite",
                                            std::chrono::days{static_cast<int>(context_.settings.history)});
     hooks.on_votes = [this](const validator::EpochParticipation& votes) { earnings_->on_participation(votes); };

@@ -126,6 +126,13 @@ TEST(StatusPage, NoOtherInstance_WithAndWithoutAQuorum) {
     EXPECT_THAT(text_of(status), HasSubstr("another instance Not known"));
 }
 
+TEST(StatusPage, AProtectorWithAHungDiskIsNotCalledUnreachable) {
+    StatusDocument status = some_status();
+    status.protectors[0].reachable = false;
+    status.protectors[0].disk = DiskFault::kSlow;
+    EXPECT_THAT(text_of(status), HasSubstr(status.protectors[0].name + " disk slow"));
+}
+
 TEST(StatusPage, ShortRestartWindowIsShownAsSafeNow) {
     StatusDocument status = some_status();
     status.restart.safe_for = std::chrono::seconds{2};

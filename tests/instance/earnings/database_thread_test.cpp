@@ -64,6 +64,20 @@ TEST_F(DatabaseThreadTest, AReadTimesOut_AndIsSkippedWhenTheDiskReturns) {
     EXPECT_EQ(disk->writes, 2);
 }
 
+TEST_F(DatabaseThreadTest, OnceTheDiskIsKnownToHang_AReadFailsAtOnceAndNamesIt) {
+    thread.emplace(io.get_executor(), clock, 1, [] { return DiskState{DiskFault::kSlow, "pending"}; });
+    hang();
+    time.advance(std::chrono::seconds{6});
+    tasks.spawn("read", write(std::chrono::seconds{110}));
+    time.advance(std::chrono::milliseconds{1});
+    ASSERT_EQ(results.size(), 1U);
+    EXPECT_EQ(results[0].error().message, "the disk of this instance is too slow, or hangs: pending");
+    disk->responds.release();
+    const auto guard = boost::asio::make_work_guard(io);
+    io.restart();
+    while (results.size() < 2) io.run_one();
+}
+
 TEST_F(DatabaseThreadTest, RecordingWaitsForAtMostOneRequest) {
     for (int i = 0; i < 3; ++i) tasks.spawn("read", write(std::chrono::seconds{5}));
     time.advance(std::chrono::milliseconds{1});
