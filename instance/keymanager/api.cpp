@@ -255,8 +255,11 @@ Api::Response Api::of_validator(net::ServerRequest& request) {
     if (method == "GET") co_return show_setting(key.value(), keys.validator, what);
     if (method != "POST" && method != "DELETE") co_return wrong_method(request, "GET, POST, DELETE");
     if (in_cluster && (what == kFeeRecipient || what == kGasLimit)) co_return make_error(403, kSetByCluster);
-    if (sources_.settings_are_fixed && sources_.settings_are_fixed())
-        co_return make_error(503, "`holdfast setup grow` is in progress; finish it, and try again");
+    if (sources_.settings_are_fixed) {
+        const Result<bool> fixed = co_await sources_.settings_are_fixed();
+        if (!fixed) co_return make_error(503, fixed.error().message);
+        if (fixed.value()) co_return make_error(503, "`holdfast setup grow` is in progress; finish it, and try again");
+    }
     co_return co_await change_setting(request, keys.share, what);
 }
 

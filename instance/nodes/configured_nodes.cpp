@@ -60,19 +60,22 @@ std::unique_ptr<beacon::BeaconNodes> ConfiguredNodes::create() {
     return nodes;
 }
 
-Result<Settings> ConfiguredNodes::settings_with(const NodeList& list) const {
+Task<Result<Settings>> ConfiguredNodes::settings_with(NodeList list) const {
     if (with_.settings.data_dir.empty())
-        return failure(ErrorCode::kRefused, "the instance needs the option data-dir to store changes");
+        co_return failure(ErrorCode::kRefused, "the instance needs the option data-dir to store changes");
     if (!with_.settings.clients_listen.empty()) {
-        return failure(ErrorCode::kRefused, "with a validator API, edit beacon-nodes in the configuration and restart");
+        co_return failure(ErrorCode::kRefused, "with a validator API, edit beacon-nodes in the configuration and restart");
     }
     Settings wanted = with_.settings;
     wanted.beacon_nodes = list.urls;
     wanted.attestation_threshold = list.threshold;
-    std::vector<std::string> problems = find_node_problems(wanted);
-    if (problems.empty()) problems = read_node_access(wanted);
-    if (!problems.empty()) return failure(ErrorCode::kRefused, problems.front());
-    return wanted;
+    auto read = [wanted = std::move(wanted)]() mutable -> Result<Settings> {
+        std::vector<std::string> problems = find_node_problems(wanted);
+        if (problems.empty()) problems = read_node_access(wanted);
+        if (!problems.empty()) return failure(ErrorCode::kRefused, problems.front());
+        return std::move(wanted);
+    };
+    co_return co_await with_.files.reader().try_run(std::move(read));
 }
 
 // Adds the nodes that are new.
@@ -121,7 +124,7 @@ Result<void> ConfiguredNodes::check_usable(const std::vector<std::size_t>& indic
 // A slot's duties keep the nodes and the threshold with which they began. So old and new nodes are used together until the end
 // of the next slot, which also gives the new ones time to receive the fee recipients and subscriptions.
 Task<Result<void>> ConfiguredNodes::switch_to(NodeList list, bool force) {
-    Result<Settings> wanted = settings_with(list);
+    Result<Settings> wanted = co_await settings_with(list);
     if (!wanted) co_return wanted.error();
     Clock& clock = with_.clock;
     Attempt attempt{*this};

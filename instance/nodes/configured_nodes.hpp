@@ -52,7 +52,7 @@ private:
     std::vector<std::string> urls_;  // by index in nodes_
     bool changing_{false};
 
-    [[nodiscard]] Result<Settings> settings_with(const NodeList& list) const;
+    Task<Result<Settings>> settings_with(NodeList list) const;
     [[nodiscard]] std::vector<std::size_t> indices_for(const Settings& wanted);
     [[nodiscard]] Result<void> check_usable(const std::vector<std::size_t>& indices, std::size_t first_new,
                                             const NodeList& list, bool force) const;

@@ -35,6 +35,7 @@ constexpr const char* kHasChangesHeader = "holdfast-has-changes";
 constexpr int kOk = 200;
 constexpr int kForbidden = 403;
 constexpr int kNotFound = 404;
+constexpr int kServerError = 500;
 constexpr int kStarting = 503;
 
 std::string new_run() {
@@ -152,7 +153,10 @@ keymanager::ApiSources ManagedKeys::api_sources() {
     };
     sources.unsafe_address = [this](const Address& address) { return settings_.find_unsafe_address(address); };
     sources.settings_are_fixed = [this] {
-        return protection::has_temporary_standby(std::filesystem::path{settings_.cluster_file}.parent_path());
+        auto read = [folder = std::filesystem::path{settings_.cluster_file}.parent_path()]() -> Result<bool> {
+            return protection::has_temporary_standby(folder);
+        };
+        return files_.reader().try_run(std::move(read));
     };
     sources.sign_exit = [this](PublicKey key, std::optional<Epoch> epoch) { return sign_exit(key, epoch); };
     sources.find_share = [this](const PublicKey& key) -> std::optional<keymanager::ShareAndValidator> {
@@ -359,7 +363,7 @@ Task<net::Reply> ManagedKeys::handle_key_sync(net::ServerRequest request, bool m
     if (reply) co_return net::make_response(kOk, "application/json", std::move(reply).value());
     const Error& error = reply.error();
     if (error.code != ErrorCode::kRefused)
-        co_return net::make_error(error.code == ErrorCode::kMalformed ? 400 : 500, error.message);
+        co_return net::make_error(error.code == ErrorCode::kMalformed ? 400 : kServerError, error.message);
     if (in_use() && sync_problem_.on_failure(error.message, clock_.steady())) log_warn("{}", error.message);
     net::HttpResponse refusal = net::make_error(kForbidden, error.message);
     if (manager_.key_registry().changes() > 0) refusal.headers.push_back({kHasChangesHeader, "true"});
@@ -390,6 +394,8 @@ Task<Result<bool>> ManagedKeys::exchange() {
                               "; set --data-dir and --control-listen on the primary, and use that address as --primary");
     }
     if (response.value().status == kStarting) co_return failure(ErrorCode::kUnavailable, message_in(response.value()));
+    if (response.value().status == kServerError)
+        co_return failure(ErrorCode::kRefused, "on the primary's machine: " + message_in(response.value()));
     if (response.value().status != kOk) co_return failure(ErrorCode::kRefused, message_in(response.value()));
     co_return co_await key_sync_.read_response(std::move(response.value().body), !settings_.cluster->tls());
 }
@@ -412,9 +418,10 @@ Task<void> ManagedKeys::sync_with_primary() {
         const SteadyTime due = clock_.steady() + kIdleKeySyncPause;
         const Result<bool> read = co_await exchange();
         if (read) {
+            // An exchange begins with a greeting, which succeeds even if the rest keeps failing.
+            if (read.value()) continue;
             if (sync_problem_.on_success())
                 log_info("Keymanager API keys and settings are synchronised with the primary again");
-            if (read.value()) continue;
         } else {
             const bool unreachable = is_unavailable(read.error().code) || read.error().code == ErrorCode::kTimeout;
             // Warn only if the API is in use. An unreachable primary is reported elsewhere.
