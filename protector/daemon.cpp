@@ -5,6 +5,7 @@
 
 #include "protector/metrics.hpp"
 #include "protector/reports/protector_page.hpp"
+#include "protector/self_restart.hpp"
 #include "shared/base/environment.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
@@ -185,6 +186,7 @@ void Daemon::announce() {
 }
 
 void Daemon::end(int code) {
+    cancel_self_restart();
     if (!exit_code_) exit_code_ = code;
     ended_.notify_all();
 }

@@ -8,6 +8,7 @@
 #include <utility>
 #include <variant>
 
+#include "protector/self_restart.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_queue.hpp"
@@ -124,7 +125,10 @@ void Store::must(const Result<void>& done) const {
     log_error("Exiting without a response{}, because the state of the disk is unknown: {}",
               waits_before_exit_ ? " once the disk can be written again" : "", done.error().message);
     // A restart would fail until then. Meanwhile the protector is stalled, and can tell the instances why.
-    if (waits_before_exit_) wait_until_writable(options_.directory);
+    if (waits_before_exit_) {
+        wait_until_writable(options_.directory);
+        restart_if_unsupervised();
+    }
     flush_log();
     std::_Exit(1);
 }

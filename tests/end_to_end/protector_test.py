@@ -8,6 +8,7 @@ import sqlite3
 
 from harness import clock, http_json
 from harness.cluster import ChainTime, Cluster
+from harness.faulty_disk import FaultyDisk
 from harness.processes import free_port, wait_until
 from harness.rig import SLOT_MS, TIMEOUT, RunTest
 
@@ -33,12 +34,12 @@ class ProtectorTest(RunTest):
         self.holdfast("protection", "complete", "--all", "--nothing-missing", "--cluster", self.cluster.file)
         return members
 
-    def attest(self, member, target, root=1, generation=1, key=KEY):
+    def attest(self, member, target, root=1, generation=1, key=KEY, timeout=10):
         """The response body for one attestation."""
         message = {"pubkey": key, "signing_root": f"0x{root:064x}", "source_epoch": str(min(target, EPOCH) - 1), "target_epoch": str(target)}
         return http_json.request("POST", member.url + "/v1/attestations", {
             "cluster": member.status()["cluster"], "instance": "primary", "generation": str(generation), "genesis_validators_root": ROOT,
-            "messages": [message]})[1]
+            "messages": [message]}, timeout)[1]
 
     def wait_state(self, member, state):
         member.ready()
@@ -246,3 +247,21 @@ class RealProcess(ProtectorTest):
         self.assert_exits(member, 1, "lock")
         lock.rmdir()
         member.launch().ready()
+
+
+class WithoutServiceManager(ProtectorTest):
+    simulated = False
+
+    def test_it_restarts_itself_after_a_failed_write_and_keeps_its_records(self):
+        member, = self.make(1, 1)
+        disk, config = FaultyDisk(self.run_), pathlib.Path(self.run_.path("protector.toml"))
+        config.write_text(f'cluster = "{self.cluster.file}"\nnode-id = "{member.name}"\ndata-dir = "{member.data}"\n')
+        member.launch(init=True, env={**os.environ, **disk.environment, "HOLDFAST_RESTART_CONFIG": str(config)}).ready().voting()
+        self.holdfast("protection", "complete", "--all", "--nothing-missing", "--cluster", self.cluster.file)
+        self.assertIn("approved", self.attest(member, 98))
+        with disk.fault("read-only", member.data):
+            self.assertRaises(http_json.HttpError, self.attest, member, 99, timeout=1)
+            wait_until(lambda: member.status()["state"] == "stalled", TIMEOUT, "the failed write")
+        wait_until(lambda: member.process.printed().count("listening on") == 2, 60, "the second start")
+        self.assertIn("refused", self.attest(member.voting(), 98, root=2))
+        self.assertEqual(member.process.stop(), 0)

@@ -75,12 +75,13 @@ Result<ProgramResult> run_program(const Argv& argv, bool own_session) {
     return finished;
 }
 
-Result<pid_t> start_program(const Argv& argv, const fs::path& log) {
+Result<pid_t> start_program(const Argv& argv, const fs::path& log, const std::vector<std::string>& variables) {
     HOLDFAST_TRY(make_folder_at(log.parent_path(), Access::kPublic));
     const int file = ::open(log.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (file < 0) return failure(ErrorCode::kIo, "cannot write " + log.string());
     constexpr std::size_t kLogBytesMax = std::size_t{16} << 20U;
     std::vector<std::string> environment = process_environment();
+    environment.insert(environment.begin(), variables.begin(), variables.end());
     // Last, so that a limit from the caller's environment takes precedence.
     environment.push_back(std::string{kLogBytesMaxVariable} + "=" + std::to_string(kLogBytesMax));
     Result<pid_t> process =

@@ -25,7 +25,9 @@ struct ProgramResult {
 [[nodiscard]] Result<ProgramResult> run_program(const Argv& argv, bool own_session = false);
 
 // Starts the program in its own session, so that it outlives this process. Its output is appended to `log`.
-[[nodiscard]] Result<pid_t> start_program(const Argv& argv, const std::filesystem::path& log);
+// `variables`: NAME=VALUE entries in addition to the environment of this process.
+[[nodiscard]] Result<pid_t> start_program(const Argv& argv, const std::filesystem::path& log,
+                                          const std::vector<std::string>& variables = {});
 // Whether the process exists and its command line contains `word`.
 [[nodiscard]] bool is_running(pid_t process, const std::string& word);
 // Sends SIGTERM and waits. Fails with kTimeout if the process is still running after `limit`.

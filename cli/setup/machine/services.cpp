@@ -12,6 +12,7 @@
 #include "cli/setup/machine/machine_lock.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
+#include "shared/protection/restart_variable.hpp"
 
 namespace holdfast::cli {
 
@@ -147,7 +148,10 @@ Result<void> Services::launch(const std::string& part, const std::string& once) 
     Argv argv = command(part);
     if (!once.empty()) argv.push_back(once);
     HOLDFAST_TRY(write_private_file(layout_.pid_file(part).string(), "0\n"));
-    HOLDFAST_TRY(const pid_t process, start_program(argv, layout_.logs() / (part + ".log")));
+    std::vector<std::string> variables;
+    if (part == "protector")
+        variables.push_back(std::string{protection::kRestartConfigVariable} + "=" + layout_.file_of(part).string());
+    HOLDFAST_TRY(const pid_t process, start_program(argv, layout_.logs() / (part + ".log"), variables));
     return write_private_file(layout_.pid_file(part).string(), std::to_string(process) + "\n");
 }
 

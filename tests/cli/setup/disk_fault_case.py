@@ -10,7 +10,7 @@ from harness.faulty_disk import FaultyDisk
 from harness.processes import wait_until
 from harness.webhook import Receiver
 from installed_pair import HOSTS, PairTest
-from machine import FEE_RECIPIENT, LONG, has_exited
+from machine import FEE_RECIPIENT, LONG
 
 CODES = {
     "hung": "disk_slow",
@@ -81,12 +81,6 @@ class DiskFaultCase(PairTest):
             "texts": [one["text"] for one in messages],
         }
 
-    def restart_protector(self, name: str, process: int) -> None:
-        """A protector exits after a failed write, once its disk works. Here no service manager starts it again."""
-        self.chain.time.wait_slot(self.next_slot() + 2)
-        if has_exited(process):
-            self.start(name)
-
     def run_pair(self, fault: str, duty: str) -> list[dict[str, Any]]:
         self.install()
         self.settle("primary")
@@ -96,7 +90,6 @@ class DiskFaultCase(PairTest):
         # The machine on duty comes last, because its fault may move duty.
         for name in sorted(PLACES, key=lambda one: one == duty):
             self.settle(duty)
-            protector = self.machines[name].pids()["protector"]
             codes = [] if (fault, name) == ("log", "witness") else [CODES[fault]]
             result = self.observe(fault, name, bool(codes))
             is_true = all(
@@ -111,8 +104,6 @@ class DiskFaultCase(PairTest):
                     and is_true
                 }
             )
-            if fault in ("full", "read-only") and name != duty:
-                self.restart_protector(name, protector)
         return results
 
     def run_single(self, fault: str) -> list[dict[str, Any]]:
@@ -134,6 +125,7 @@ class DiskFaultCase(PairTest):
         )
         self.settle("primary")
         result = self.observe(fault, "primary", True)
+        self.settle("primary")
         # A slow disk may still be fast enough.
         is_true = all(
             ("not working" in text) == (result["lost_slots"] > LOST_SLOTS_MAX)
