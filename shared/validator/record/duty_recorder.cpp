@@ -254,12 +254,15 @@ void DutyRecorder::add_known_duties(Slot slot) {
     const auto basis = bases_.find(epoch);
     if (basis == bases_.end() || basis->second.awaits_fetch || !record_.slots().contains(slot)) return;
     const ValidatorSet& validators = sources_.validators;
-    const bool has_attesters = validators.active().empty() || sources_.duties.attester_duties().book().knows(epoch);
+    const duties::DutyBook& book = sources_.duties.attester_duties().book();
+    const bool has_attesters = validators.active().empty() || book.knows(epoch);
     const bool has_proposers = validators.active_on_chain().empty() || sources_.duties.outlook().knows(epoch);
     if (!has_attesters) return;
     const bool has_suspended = suspended_ && suspended_->epoch == epoch;
-    add_duties(slot, has_suspended ? &*suspended_ : nullptr, true,
-               validators.known() && has_proposers && knows_suspended(epoch));
+    // The engine may still lack the duties of a key that has just been released.
+    const bool complete = validators.known() && has_proposers && knows_suspended(epoch) &&
+                          (validators.active().empty() || book.asked_for_all(epoch, validators.active()));
+    add_duties(slot, has_suspended ? &*suspended_ : nullptr, true, complete);
     // An epoch's shuffling is fixed once the chain has reached the epoch before it.
     const bool head_is_too_old = parts_.epoch_of(sources_.heads.head_slot().value_or(slot)) + 1 < epoch;
     if (!basis->second.confirmed && (head_is_too_old || epoch < parts_.epoch_of(now()))) record_.doubt_duties(slot);
