@@ -102,6 +102,7 @@ struct ReportedOutcome {
     std::uint64_t due{0};
     std::uint64_t included{0};
     std::uint64_t explained{0};  // the sum of the misses by reason
+    std::uint64_t unknown_slots{0};
 };
 
 // The keys, fee recipients, halts and stops that the instances show, before and after every program was restarted.

@@ -333,6 +333,10 @@ TEST_F(JudgeTest, Outcome_MustCountWhatTheChainLacks) {
     EXPECT_EQ(verdict("no-gossip:1@39+7"), "honest: wrong outcome");
     recording.outcomes = {{start_of(46), 0, true, 36, 44, 18, 16, 2}};
     EXPECT_EQ(verdict("no-gossip:1@39+7"), "");
+    recording.outcomes = {{start_of(46), 0, true, 36, 44, 16, 16, 0, 1}};
+    EXPECT_EQ(verdict("no-gossip:1@39+7"), "honest: wrong outcome") << "only one of the two slots is called unknown";
+    recording.outcomes = {{start_of(46), 0, true, 36, 44, 16, 16, 0, 2}};
+    EXPECT_EQ(verdict("no-gossip:1@39+7"), "");
 }
 
 TEST_F(JudgeTest, Duty_MovesOnlyForAReason) {

@@ -40,6 +40,7 @@ ReportedOutcome parse_outcome(const Json::Value& json) {
     outcome.last_slot = std::stoull(json["last_slot"].asString());
     outcome.due = json["due"].asUInt64();
     outcome.included = json["included"].asUInt64();
+    outcome.unknown_slots = json["unknown_slots"].asUInt64();
     for (const Json::Value& count : json["missed"]) outcome.explained += count.asUInt64();
     return outcome;
 }

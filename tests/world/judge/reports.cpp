@@ -128,7 +128,7 @@ private:
 
     struct ChainOutcome {
         std::uint64_t included{0};  // of those that the instance signed
-        std::uint64_t missed{0};
+        std::uint64_t missed{0};    // without as many slots as the instance calls unknown
         std::uint64_t not_done{0};  // with those that are pending or have a wrong target
     };
 
@@ -162,6 +162,7 @@ private:
     [[nodiscard]] ChainOutcome chain_outcome(const ReportedOutcome& outcome, const std::set<std::uint64_t>& reshuffled) const {
         const std::uint64_t now = slot_at(outcome.time);
         ChainOutcome chain;
+        std::vector<std::uint64_t> missed_by_slot(outcome.last_slot - outcome.first_slot + 1);
         for (const Recording::Duty& duty : recording_.duties) {
             if (duty.proposal || duty.slot < outcome.first_slot || duty.slot > outcome.last_slot) continue;
             if (!facts_.keys.at(duty.key, duty.slot).loaded.at(outcome.instance)) continue;
@@ -180,12 +181,16 @@ private:
             if (unknown || reshuffled.contains(epoch) || (!own && is_contested(duty))) continue;
             // By S6, a hold has its own check and stays out of the outcome.
             if (!own && timeline_.source_is_in_doubt(outcome.instance, duty)) continue;
-            if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2) ++chain.missed;
+            if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2)
+                ++missed_by_slot[duty.slot - outcome.first_slot];
         }
+        std::ranges::sort(missed_by_slot, std::greater{});
+        for (std::size_t place = outcome.unknown_slots; place < missed_by_slot.size(); ++place)
+            chain.missed += missed_by_slot[place];
         return chain;
     }
 
-    // The figure spreads the duties of halted and waiting keys evenly over the epoch, because it has not fetched them.
+    // The judge of the counts covers the figures of halted and waiting keys.
     [[nodiscard]] bool has_suspended_keys(const ReportedOutcome& outcome) const {
         return !in_all_slots(outcome.first_slot, slot_at(outcome.time) + 1, [&](std::uint64_t slot) {
             for (std::uint64_t index = 0; index < scenario_.active_keys(); ++index) {
