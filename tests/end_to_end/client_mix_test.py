@@ -80,7 +80,8 @@ class ClientMix(RigTest):
         result = judge("duties", entries)
         self.assertEqual(result["problems"], [])
         self.assertGreater(result["attestations"][0], 4 * OURS)
-        self.assertNotRegex(instances[-1].metrics(), r"(?m)^duty_missed_total\{.*\} [1-9]")
+        missed = re.findall(r'(?m)^duty_missed_total\{.*reason="(\w+)"\} [1-9]', instances[-1].metrics())
+        self.assertLessEqual(set(missed), {"off_duty", "suspended"})  # the start and its doppelganger wait
         self.assertEqual([line for line in warnings if not any(re.search(pattern, line) for pattern in expected)], [])
 
 

@@ -69,7 +69,7 @@ TEST_F(CommandsTest, AFailoverIsJudgedByWhatIsSoNow) {
     duty.sight.other_ready = true;  // since a moment: the last look knew nothing of it
     done = command(Command::kFailover);
     ASSERT_TRUE(done) << done.error().message;
-    EXPECT_THAT(done.value(), HasSubstr("drains"));
+    EXPECT_THAT(done.value(), HasSubstr("finishes its duties"));
     EXPECT_EQ(role->word(), healthcheck::state::kDraining);
 }
 

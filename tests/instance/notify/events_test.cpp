@@ -234,6 +234,11 @@ TEST_F(NotableEventsTest, EveryStopIsCritical_AndHasAnAllClear) {
     for (const health::CheckRow& row : health::check_rows()) {
         // A slashing has an event of its own.
         if (!row.stop || row.id == Check::kSlashing) continue;
+        // Stops of one component would count as one recurring fault, whose all-clear waits.
+        primary.events = {};
+        secondary.events = {};
+        primary.timer = {};
+        secondary.timer = {};
         fail_checks(primary.status, {row.id});
         if (row.id == Check::kConfiguration) primary.status.health.checks.front().problem = health::ProblemCode::kOtherCluster;
         EXPECT_THAT(sent(), testing::MatchesRegex("primary critical [a-z]*")) << row.name;
