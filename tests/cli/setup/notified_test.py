@@ -55,14 +55,18 @@ class WholeLife(NotifiedPair):
             self.assertEqual([one["stage"] for one in json.loads(self.instance(name, "validators", "--json"))["validators"]], [stage])
 
     def run_noisy_epoch(self, epoch: int, on_duty: int = 0) -> None:
-        """Has an empty slot, a late block, a stalled node, a restart of the standby's node, and a spare machine that is briefly silent."""
+        """Has an empty slot, a late block, a stalled node and a spare machine that is briefly silent.
+
+        The standby's node restarts in two epochs. A restart in every epoch would be a fault that keeps returning.
+        """
         first = self.chain.time.first_slot(epoch)
         self.chain.command(skip=first + 5)
         self.chain.command(late=first + 9, ms=5000)
         self.chain.time.wait_slot(first + 12, 0.75)
         http_json.post(self.chain.admin + "/stall", {"node": on_duty, "ms": 2000})
         self.chain.time.wait_slot(first + 14)
-        http_json.post(self.chain.admin + "/restart", {"node": 1 - on_duty, "down_ms": 20000})
+        if epoch in (4, 7):
+            http_json.post(self.chain.admin + "/restart", {"node": 1 - on_duty, "down_ms": 20000})
         self.chain.time.wait_slot(first + 20)
         machine = self.machines["witness" if epoch % 2 else "secondary"]
         for number in (signal.SIGSTOP, signal.SIGCONT):
