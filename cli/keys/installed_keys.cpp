@@ -9,6 +9,7 @@
 #include "cli/setup/machine/config_files.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/text.hpp"
+#include "shared/duties/registry/key_states.hpp"
 #include "shared/duties/registry/registry_json.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/signing/fee_recipient_file.hpp"
@@ -218,6 +219,9 @@ Result<Installation> load_installation(const KeyChoice& choice, const OptionValu
     installation.book = std::make_unique<keymanager::KeyRegistry>("");
     if (!data.empty()) {
         HOLDFAST_TRY(*installation.book, files.load_registry(""));
+        if (const Result<std::vector<duties::ExpectedKey>> expected = duties::read_expected_keys(data)) {
+            for (const duties::ExpectedKey& one : expected.value()) installation.expected.push_back(one.key);
+        }
     }
     duties::ValidatorRegistry& registry = installation.registry;
     registry.set_keymanager(*installation.book);

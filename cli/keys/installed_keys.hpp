@@ -21,6 +21,7 @@ struct Installation {
     // The keystores that may sign, from the key folder and the Keymanager API, with only their folder's settings. Its
     // `disabled_files` are the keystores of keys that are deleted, or disabled at either instance.
     signing::KeyFolder folder;
+    std::vector<PublicKey> expected;               // all that the instance has loaded, even if their source lacks them now
     std::vector<std::string> unknown;              // keys and settings that cannot be determined from the files
     std::size_t disabled_by_proposer_settings{0};  // the first so many of `folder.disabled`
 

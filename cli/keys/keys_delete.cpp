@@ -98,8 +98,10 @@ std::string full_key(const std::string& text, const std::set<PublicKey>& install
     return to_hex(*std::ranges::find_if(installed, matches));
 }
 
-Result<void> choose_named_keys(const Words& operands, Installation& installation, RemovalPlan& plan, Problems& problems) {
+Result<void> choose_named_keys(const Connection& connection, const Words& operands, Installation& installation,
+                               RemovalPlan& plan, Problems& problems) {
     HOLDFAST_TRY(std::set<PublicKey> known, installed_keys(installation, plan));
+    known.insert(installation.expected.begin(), installation.expected.end());
     std::vector<PublicKey> keys;
     for (const std::string& text : operands) add_key(full_key(text, known, plan), keys, problems);
     if (!problems.empty()) return success();
@@ -111,9 +113,15 @@ Result<void> choose_named_keys(const Words& operands, Installation& installation
         for (const signing::FoundKey& file : moved.keys) known.insert(file.named.value_or(PublicKey{}));
     }
     plan.keys = {keys.begin(), keys.end()};
-    for (const PublicKey& key : plan.keys) {
-        if (known.contains(key) || installation.book->find(key) != nullptr ||
-            installation.registry.location(key) != duties::KeyLocation::kUnknown)
+    std::erase_if(keys, [&](const PublicKey& key) {
+        return known.contains(key) || installation.book->find(key) != nullptr ||
+               installation.registry.location(key) != duties::KeyLocation::kUnknown;
+    });
+    // The instance drops a remote key as soon as an earlier run has halted it.
+    const Halts halts = keys.empty() ? Halts{} : query_halts(connection, {.quorum_suffices = true});
+    for (const PublicKey& key : keys) {
+        if (std::ranges::count(halts.records.covering(key), protection::HaltReason::kMoved, &protection::HaltRecord::reason) >
+            0)
             continue;
         problems.push_back("key " + to_hex(key) + " is not installed here, or another client's files disable it");
     }
@@ -255,7 +263,7 @@ Result<int> delete_keys(const DeleteOptions& options, const Words& operands) {
     HOLDFAST_TRY(Installation installation, installation_to_change(options, plan));
     Problems problems;
     HOLDFAST_TRY(options.all ? choose_all_keys(options, installation, plan)
-                             : choose_named_keys(operands, installation, plan, problems));
+                             : choose_named_keys(options.connection, operands, installation, plan, problems));
     if (!problems.empty()) return complain(kDeleteProgram, problems);
     warn_not_included(installation.unknown);
     if (plan.running && !options.connection.json) {

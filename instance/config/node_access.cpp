@@ -10,6 +10,7 @@
 #include "shared/base/file.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/remote/key_list.hpp"
+#include "shared/signing/settings_files.hpp"
 
 namespace holdfast::instance {
 
@@ -186,7 +187,17 @@ std::vector<std::string> read_signer_access(Settings& settings) {
 
 std::vector<std::string> read_signer_keys(Settings& settings) {
     std::vector<std::string> problems;
-    settings.signer_keys = signing::read_key_list(settings.remote_signer_keys, problems);
+    settings.signer_keys.clear();
+    for (const std::string& item : settings.remote_signer_keys) {
+        std::vector<std::string> of_item;
+        std::set<PublicKey> keys = signing::read_key_list({item}, of_item);
+        if (!of_item.empty() && signing::names_key_file(item) && can_use_copy(settings, item)) {
+            keys = signing::read_key_list({signing::last_good_path(settings.data_dir, item)}, problems);
+        } else {
+            problems.insert(problems.end(), of_item.begin(), of_item.end());
+        }
+        settings.signer_keys.merge(keys);
+    }
     return problems;
 }
 

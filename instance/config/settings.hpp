@@ -199,6 +199,8 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
 
 // The instance's name and `suffix`, in the data directory or else next to the control socket. Empty without either.
 [[nodiscard]] std::string state_file(const Settings& settings, std::string_view suffix);
+// Whether the data directory has a valid copy of a followed file. An invalid file then fails a check, and not the start.
+[[nodiscard]] bool can_use_copy(const Settings& settings, const std::string& source);
 // Where nothing is said of the Keymanager API's token it is in the data directory.
 void choose_token_file(Settings& settings);
 

@@ -40,13 +40,6 @@ duties::ProposerOptions read_proposer_options(const Settings& settings, std::vec
     return options;
 }
 
-// If so, an invalid file does not prevent the start: the copy is used, and a check fails.
-bool can_use_copy(const Settings& settings, const std::string& source) {
-    std::error_code error;
-    return !settings.check && !settings.data_dir.empty() &&
-           std::filesystem::exists(duties::last_good_path(settings.data_dir, source), error);
-}
-
 void read_key_settings(Settings& settings, std::vector<std::string>& problems) {
     const std::filesystem::path file = signing::normal_folder(settings.keystores) / signing::kKeySettingsFile;
     std::error_code error;
@@ -79,6 +72,12 @@ void check_source_url(const std::string& option, const std::string& source, std:
 }
 
 }  // namespace
+
+bool can_use_copy(const Settings& settings, const std::string& source) {
+    std::error_code error;
+    return !settings.check && !settings.data_dir.empty() &&
+           std::filesystem::exists(duties::last_good_path(settings.data_dir, source), error);
+}
 
 std::optional<WallTime> date_option(const Settings& settings, const std::string& name, WallTime now) {
     const auto source = settings.option_sources.find(name);

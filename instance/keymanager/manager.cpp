@@ -415,7 +415,7 @@ Task<void> Manager::apply_recorded_deletions() {
 Task<Result<std::string>> Manager::stop_signing(std::vector<PublicKey> keys) {
     for (const PublicKey& key : keys) {
         const KeyRow* known = key_registry_.find(key);
-        KeyRow row = known == nullptr ? KeyRow{} : *known;
+        KeyRow row = known == nullptr ? KeyRow{.remote = hooks_.is_remote(key).value_or(false)} : *known;
         if (row.state == KeyState::kLeaving) continue;
         row.state = KeyState::kLeaving;
         key_registry_.put(key, std::move(row), deps_.clock.now());
@@ -496,19 +496,15 @@ Manager::DeleteRequest Manager::classify_keys(const std::vector<std::string>& ke
             continue;
         }
         const KeyRow* row = key_registry_.find(key.value());
-        if (!remote || (row != nullptr && row->remote == *remote)) {
+        const std::optional<bool> is_remote = row != nullptr ? row->remote : hooks_.is_remote(key.value());
+        if (!remote || is_remote == remote) {
             request.leaving[key.value()].push_back(i);
             if (row != nullptr && row->state == KeyState::kGone) request.repeated[key.value()].push_back(i);
         } else if (!uses(key.value())) {
             request.inactive[key.value()].push_back(i);
-        } else if (row != nullptr) {
-            request.deletion.statuses[i] = {
-                kError, "wrong endpoint: delete local keys at /eth/v1/keystores and remote keys at /eth/v1/remotekeys"};
         } else {
             request.deletion.statuses[i] = {
-                kError,
-                "this key comes from the instance's configuration; remove it from the key folder with "
-                "holdfast keys delete, or from the remote signer that lists it"};
+                kError, "wrong endpoint: delete local keys at /eth/v1/keystores and remote keys at /eth/v1/remotekeys"};
         }
     }
     return request;

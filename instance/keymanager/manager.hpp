@@ -48,6 +48,8 @@ struct Deletion {
 struct ManagerHooks {
     // Whether this instance has the key, from any source.
     std::function<bool(const PublicKey&)> has;
+    // Whether a key of any source is at a remote signer, or was there before it disappeared. Nothing for other keys.
+    std::function<std::optional<bool>(const PublicKey&)> is_remote;
     // Whether a settings file disables the key, which the API cannot override. May be empty.
     std::function<bool(const PublicKey&)> disabled{};
     // Start and stop signing with local keys.
@@ -101,7 +103,7 @@ public:
     Task<std::vector<Status>> import_remote(std::vector<RemoteKey> keys);
     // "deleted", "not_active", "not_found" or "error" for each of these public keys.
     Task<Deletion> remove(std::vector<std::string> keys, bool remote);
-    // The same for keys of any source, also those of the key folder and of remote signers.
+    // The same for local and remote keys alike, and also for keys that this instance does not have.
     Task<Deletion> remove_from_any_source(std::vector<std::string> keys);
     // Stores one of a key's settings, taken from `choice`. It is on disk when this returns.
     Task<Result<void>> set_setting(PublicKey key, Setting setting, signing::KeySettings choice);
@@ -222,7 +224,7 @@ private:
     Task<bool> confirmed(std::uint64_t change);
     Task<Result<void>> erase_keys(std::vector<PublicKey> keys);
     // The steps of a deletion. A step that fails sets the status of its keys and excludes them from the later steps.
-    // `remote`: the kind of imported keys that may be deleted; without it, any key may.
+    // `remote`: the kind of keys that may be deleted; without it, any key may.
     [[nodiscard]] DeleteRequest classify_keys(const std::vector<std::string>& keys, std::optional<bool> remote) const;
     Task<Deletion> delete_keys(std::vector<std::string> keys, std::optional<bool> kind);
     Task<void> stop_requested_keys(std::shared_ptr<DeleteRequest> request);

@@ -7,7 +7,6 @@
 #include "instance/config/engine_options.hpp"
 #include "instance/failover/machine_identity.hpp"
 #include "instance/program/failover_runtime.hpp"
-#include "instance/signing/history_check.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/base/text.hpp"
@@ -84,16 +83,46 @@ Task<void> DutyRuntime::stop() {
     if (earnings_) co_await earnings_->stop();
 }
 
+HistoryCheckInput DutyRuntime::history_input(std::vector<PublicKey> keys) const {
+    return {context_.settings, context_.registry, context_.clock, *context_.cluster_http,
+            *nodes_,           context_.files,    std::move(keys)};
+}
+
 Task<Result<void>> DutyRuntime::check_required_history(SteadyTime deadline) {
     if (!context_.settings.require_history) co_return success();
     context_.begin_step("checking the slashing-protection data");
     const SignerStack& signer = keys_.signer();
-    const bool all_listed = std::ranges::all_of(signer.remote_signers().states(), &signing::RemoteSignerState::reachable);
-    HistoryCheckInput input{context_.settings, context_.registry,       context_.clock, *context_.cluster_http,
-                            *nodes_,           signer.validator_keys(), all_listed};
-    const Result<void> result = co_await require_history(std::move(input), deadline);
+    HistoryCheckInput input = history_input(signer.validator_keys());
+    input.all_keys_known = std::ranges::all_of(signer.remote_signers().states(), &signing::RemoteSignerState::reachable);
+    const Result<KeysWithoutHistory> result = co_await require_history(std::move(input), deadline);
     start_refused_ = !result && result.error().code == ErrorCode::kRefused;
-    co_return result;
+    if (!result) co_return result.error();
+    const KeysWithoutHistory& stopped = result.value();
+    if (stopped.empty()) co_return success();
+    log_error("Stopped {}; the others sign: {}", count_text(stopped.size(), "key"), stopped.begin()->second);
+    keys_.watch().set_without_history(stopped);
+    context_.background.spawn("missing history", await_history(stopped));
+    co_return success();
+}
+
+Task<void> DutyRuntime::await_history(KeysWithoutHistory stopped) {
+    const ethereum::ChainSpec spec = nodes_->spec();
+    const Duration epoch = spec.slot_duration() * static_cast<std::int64_t>(spec.slots_per_epoch());
+    while (!stopped.empty()) {
+        co_await sleep_for(context_.clock, epoch);
+        std::vector<PublicKey> keys;
+        for (const auto& [key, reason] : stopped) keys.push_back(key);
+        HistoryCheckInput input = history_input(std::move(keys));
+        input.repeated = true;
+        Result<KeysWithoutHistory> result = co_await require_history(std::move(input), context_.clock.steady() + epoch);
+        if (!result) continue;
+        if (result.value().size() < stopped.size()) {
+            log_info("The slashing-protection data of {} is complete now",
+                     count_text(stopped.size() - result.value().size(), "key"));
+        }
+        stopped = std::move(result).value();
+        keys_.watch().set_without_history(stopped);
+    }
 }
 
 void DutyRuntime::create_engine() {
@@ -149,6 +178,8 @@ void DutyRuntime::add_sources(validator::EngineHooks& hooks) {
     const duties::ValidatorRegistry& registry = context_.registry;
     const SignerStack& signer = keys_.signer();
     hooks.is_enabled = [&registry](const PublicKey& key) { return registry.may_sign(registry.share_key(key)); };
+    if (context_.settings.cluster_node.empty())
+        hooks.absent_keys = [this](const std::vector<PublicKey>& loaded) { return keys_.watch().on_loaded(loaded); };
     hooks.is_unreported = [this](Slot slot) { return context_.notifications.is_unreported(slot); };
     hooks.clock_trouble = [this] { return context_.clock.problem(); };
     hooks.signers = [this, &signer] { return signer.remote_signers().check(signer.guarded(), context_.role->on_duty()); };

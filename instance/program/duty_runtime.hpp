@@ -7,6 +7,7 @@
 #include "instance/earnings/earnings.hpp"
 #include "instance/nodes/configured_nodes.hpp"
 #include "instance/program/key_runtime.hpp"
+#include "instance/signing/history_check.hpp"
 #include "shared/protection/http_quorum_client.hpp"
 
 namespace holdfast::instance {
@@ -48,7 +49,9 @@ private:
     void add_observers(validator::EngineHooks& hooks);
     void add_sources(validator::EngineHooks& hooks);
     void add_earnings(validator::EngineHooks& hooks);
+    [[nodiscard]] HistoryCheckInput history_input(std::vector<PublicKey> keys) const;
     Task<Result<void>> check_required_history(SteadyTime deadline);
+    Task<void> await_history(KeysWithoutHistory stopped);
 };
 
 }  // namespace holdfast::instance

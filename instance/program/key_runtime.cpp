@@ -19,6 +19,7 @@ KeyRuntime::KeyRuntime(Context& context)
       exclusions_{context.clock,    *context.cluster_http, context.files,
                   context.settings, context.registry,      [this] { configuration_.on_sources_changed(); }},
       signer_{signer_dependencies()},
+      watch_{{context.clock, context.files, context.settings, context.registry, signer_, context.connections, states_}},
       configuration_{context.settings, context.registry,    exclusions_,
                      signer_,          context.connections, [this] { on_configuration(); }} {}
 
@@ -27,6 +28,7 @@ SignerStackDependencies KeyRuntime::signer_dependencies() {
             .clock = context_.clock,
             .settings = context_.settings,
             .registry = context_.registry,
+            .key_states = states_,
             .workers = context_.workers,
             .files = context_.files,
             .cluster_http = *context_.cluster_http,
@@ -50,6 +52,8 @@ Task<Result<void>> KeyRuntime::load(Extension& extension) {
     HOLDFAST_CO_TRY(exclusions_.load());
     const Result<void> loaded = co_await signer_.load(extension, decrypting_.get_token());
     HOLDFAST_CO_TRY(loaded);
+    co_await watch_.load();
+    apply_key_list();
     configuration_.on_keys();
     const duties::ValidatorRegistry& registry = context_.registry;
     std::vector<PublicKey> known = signer_.validator_keys();
@@ -62,8 +66,16 @@ Task<Result<void>> KeyRuntime::load(Extension& extension) {
 void KeyRuntime::follow() {
     context_.background.spawn("excluded keys", exclusions_.run());
     context_.background.spawn("fee recipients", fee_watch_.run(signer_.managed()));
-    auto on_change = [this] { configuration_.on_sources_changed(); };
+    context_.background.spawn("expected keys", watch_.run());
+    auto on_change = [this] {
+        apply_key_list();
+        configuration_.on_sources_changed();
+    };
     context_.background.spawn("followed settings", follower_.run(std::move(on_change)));
+}
+
+void KeyRuntime::apply_key_list() {
+    if (std::optional<std::set<PublicKey>> keys = follower_.take_key_list()) signer_.use_key_list(std::move(*keys));
 }
 
 void KeyRuntime::on_configuration() {
@@ -75,6 +87,7 @@ void KeyRuntime::on_configuration() {
 std::vector<validator::HealthCheck> KeyRuntime::checks() {
     std::vector<validator::HealthCheck> checks = follower_.checks();
     checks.push_back(worker_watch_.sample(context_.connections.nodes->spec().slot_duration()));
+    watch_.add_checks(checks);
     if (signer_.managed() != nullptr) signer_.managed()->add_check(checks);
     if (!context_.settings.data_dir.empty()) checks.push_back(healthcheck::disk_check(context_.files.state()));
     return checks;

@@ -10,6 +10,7 @@
 #include "instance/registry/fee_recipient_watch.hpp"
 #include "instance/registry/live_configuration.hpp"
 #include "instance/registry/settings_follower.hpp"
+#include "instance/signing/key_watch.hpp"
 #include "instance/signing/worker_watch.hpp"
 
 namespace holdfast::instance {
@@ -34,6 +35,7 @@ public:
     void update_metrics() { signer_metrics_.read(signer_.remote_signers().states()); }
 
     [[nodiscard]] SignerStack& signer() { return signer_; }
+    [[nodiscard]] KeyWatch& watch() { return watch_; }
     [[nodiscard]] SettingsFollower& follower() { return follower_; }
     [[nodiscard]] RegistryComparison& comparison() { return comparison_; }
     [[nodiscard]] PeerExclusions& exclusions() { return exclusions_; }
@@ -48,12 +50,15 @@ private:
     SettingsFollower follower_;
     RegistryComparison comparison_;
     PeerExclusions exclusions_;
+    duties::KeyStates states_;
     SignerStack signer_;
+    KeyWatch watch_;
     LiveConfiguration configuration_;
     WorkerWatch worker_watch_{context_.clock, context_.workers};
     std::stop_source decrypting_;
 
     [[nodiscard]] SignerStackDependencies signer_dependencies();
+    void apply_key_list();
     void on_configuration();
 };
 

@@ -13,6 +13,7 @@
 #include "shared/health/problems.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/fee_recipient_file.hpp"
+#include "shared/signing/remote/key_list.hpp"
 #include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::instance {
@@ -52,10 +53,10 @@ Result<duties::ProposerFile> parse_source(const std::string& text, const std::st
 }  // namespace
 
 void SettingsFollower::add_sources() {
-    const auto add = [this](const std::string& location, bool has_one_address) {
-        const auto same = [&](const Source& one) { return one.location == location && one.has_one_address == has_one_address; };
+    const auto add = [this](const std::string& location, Content content) {
+        const auto same = [&](const Source& one) { return one.location == location && one.content == content; };
         if (location.empty() || std::ranges::any_of(sources_, same)) return;
-        sources_.push_back({{location}, has_one_address});
+        sources_.push_back({{location}, content});
         if (http_ || !duties::is_url(location)) return;
         net::HttpClientOptions options;
         options.connect_timeout = kFetchConnectTimeout;
@@ -63,9 +64,26 @@ void SettingsFollower::add_sources() {
         http_ = net::make_http_client(executor_, clock_, options);
     };
     // A pipe can be read only once, and that was done with the options.
-    std::error_code error;
-    if (!std::filesystem::is_fifo(settings_.proposer_settings, error)) add(settings_.proposer_settings, false);
-    for (const std::string& file : registry_.fee_recipient_files()) add(file, true);
+    const auto is_pipe = [](const std::string& file) {
+        std::error_code error;
+        return std::filesystem::is_fifo(file, error);
+    };
+    if (!is_pipe(settings_.proposer_settings)) add(settings_.proposer_settings, Content::kSettings);
+    for (const std::string& file : registry_.fee_recipient_files()) add(file, Content::kFeeRecipient);
+    if (std::ranges::any_of(settings_.remote_signer_keys, is_pipe)) return;
+    for (const std::string& item : settings_.remote_signer_keys) {
+        if (signing::names_key_file(item)) add(item, Content::kKeys);
+    }
+}
+
+std::optional<std::set<PublicKey>> SettingsFollower::take_key_list() {
+    if (!std::exchange(key_list_changed_, false)) return std::nullopt;
+    std::set<PublicKey> keys;
+    for (const std::string& item : settings_.remote_signer_keys) {
+        if (const Result<PublicKey> key = parse_hex<PublicKey>(item)) keys.insert(key.value());
+    }
+    for (const Source& source : sources_) keys.insert(source.keys.begin(), source.keys.end());
+    return keys;
 }
 
 duties::FeeRecipients fee_recipients_of(const duties::ValidatorRegistry& registry, const std::vector<PublicKey>& keys) {
@@ -100,9 +118,25 @@ Task<Result<SettingsFollower::Version>> SettingsFollower::read(std::string locat
     co_return co_await reader_.run(std::move(work));
 }
 
+Task<Result<void>> SettingsFollower::apply_key_list(Source& source, Version version) {
+    auto work = [text = version.text, file = source.location] { return signing::parse_key_list(*text, file); };
+    Result<std::vector<PublicKey>> keys = co_await reader_.run(std::move(work));
+    if (!keys) co_return with_context("remote-signer-keys", keys.error());
+    if (source.applied) {
+        log_info("Applied the changed list of remote keys from {}: {}, before {}", source.location,
+                 count_text(keys.value().size(), "key"), source.keys.size());
+    }
+    source.keys = std::move(keys).value();
+    source.applied = version.digest;
+    key_list_changed_ = true;
+    co_return success();
+}
+
 Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
-    auto work = [text = version.text, location = source.location, has_one_address = source.has_one_address,
-                 in_use = source.has_settings, data_dir = settings_.data_dir] {
+    if (source.content == Content::kKeys) co_return co_await apply_key_list(source, std::move(version));
+    const bool has_one_address = source.content == Content::kFeeRecipient;
+    auto work = [text = version.text, location = source.location, has_one_address, in_use = source.has_settings,
+                 data_dir = settings_.data_dir] {
         return parse_source(*text, location, has_one_address,
                             [&] { return in_use || duties::copy_has_settings(data_dir, location); });
     };
@@ -112,7 +146,7 @@ Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
     for (const std::string& warning : parsed.value().warnings) log_warn("Proposer settings: {}", warning);
     const std::vector<PublicKey> keys = registry_.keys();
     const duties::FeeRecipients before = fee_recipients_of(registry_, keys);
-    if (source.has_one_address) {
+    if (has_one_address) {
         registry_.set_file_address(source.location, parsed.value().defaults.fee_recipient.value_or(Address{}));
     } else {
         const std::string problem = builders_problem(settings_, parsed.value().builders.size());
@@ -170,7 +204,9 @@ Task<Result<void>> SettingsFollower::load_source(Source& source) {
             co_return success();
         }
         if (clock_.steady() >= give_up) {
-            const std::string option = source.has_one_address ? "fee-recipient-file: " : "proposer-settings: ";
+            if (source.content == Content::kKeys) co_return updated.error();
+            const std::string option =
+                source.content == Content::kFeeRecipient ? "fee-recipient-file: " : "proposer-settings: ";
             co_return failure(ErrorCode::kUnavailable,
                               option + without_secrets(updated.error().message, source.location) +
                                   "; there is no earlier copy in a data directory, so the fee recipients are unknown");
@@ -209,7 +245,7 @@ Task<void> SettingsFollower::run(std::function<void()> on_change) {
             source.report(updated, clock_.steady());
             if (source.applied == before) continue;
             on_change();
-            if (!source.has_one_address) report_unknown_keys();
+            if (source.content == Content::kSettings) report_unknown_keys();
             auto read_dates = [settings = settings_, now = clock_.now()] { return date_options(settings, now); };
             const keymanager::OptionDates dates = co_await reader_.run(std::move(read_dates));
             scan_edits(dates);

@@ -1,11 +1,13 @@
-// Follows --proposer-settings and the fee recipient files, each a file or a URL, and feeds their changes to the registry. Files
-// are read and parsed on a dedicated thread, because they may be on another file system than the state files. A version that is
-// invalid or unreachable leaves the last valid one in use.
+// Follows --proposer-settings and the fee recipient files, each a file or a URL, and feeds their changes to the registry. It
+// also follows the files of --remote-signer-keys. Files are read and parsed on a dedicated thread, because they may be on
+// another file system than the state files. A version that is invalid or unreachable leaves the last valid one in use.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,15 +40,19 @@ public:
     Task<Result<void>> load();
     // After the keys are loaded: reads all sources once per slot. Ends by cancellation, or when there is nothing to follow.
     Task<void> run(std::function<void()> on_change);
+    // All keys of --remote-signer-keys, if one of its files has been applied since the last call.
+    [[nodiscard]] std::optional<std::set<PublicKey>> take_key_list();
     // The check "proposer_settings"; empty if nothing is followed.
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const;
 
 private:
+    enum class Content : std::uint8_t { kSettings, kFeeRecipient, kKeys };
     struct Source : SourceState {
-        bool has_one_address{false};    // a fee recipient file
+        Content content{};
         std::optional<Root> applied{};  // digest of the content in use
         std::optional<Root> kept{};     // of the copy in the data directory
         bool has_settings{false};       // the content in use
+        std::vector<PublicKey> keys{};  // likewise
     };
     struct Version {
         std::shared_ptr<const std::string> text;
@@ -63,10 +69,12 @@ private:
     FileThread reader_{executor_, clock_};
     std::unique_ptr<net::HttpClient> http_;
     OverriddenEdits edits_;
+    bool key_list_changed_{false};
 
     void add_sources();
     Task<Result<Version>> read(std::string location);
     Task<Result<void>> apply(Source& source, Version version);
+    Task<Result<void>> apply_key_list(Source& source, Version version);
     void keep_copy(Source& source, const Version& version);
     Task<Result<void>> update(Source& source);
     Task<Result<void>> load_source(Source& source);

@@ -41,10 +41,10 @@ KeySet read_checked_keys(const std::string& file) {
     return keys;
 }
 
-Result<void> write_checked_keys(const std::string& file, const KeySet& keys) {
+std::string render_checked_keys(const KeySet& keys) {
     std::string text;
     for (const PublicKey& key : keys) text.append(to_hex(key)).append("\n");
-    return write_private_file(file, text);
+    return text;
 }
 
 // Also collects the keys whose record is an approval of these protectors, not an import.
@@ -69,7 +69,7 @@ public:
           client_{input_.clock, input_.http, cluster_},
           deadline_{deadline} {}
 
-    Task<Result<void>> run();
+    Task<Result<KeysWithoutHistory>> run();
 
 private:
     HistoryCheckInput input_;
@@ -77,6 +77,8 @@ private:
     protection::AdminClient client_;
     SteadyTime deadline_;
     bool unexplained_liveness_{false};  // the blocks could not be read
+    KeysWithoutHistory stopped_;
+    std::size_t inactive_{0};  // of the keys that were checked
 
     [[nodiscard]] Epoch now() const { return protection::chain_time_at(cluster_.chain, input_.clock.now()).epoch; }
     [[nodiscard]] std::size_t enough() const { return protection::blocking_set_size(cluster_.members.size(), cluster_.quorum); }
@@ -93,7 +95,7 @@ private:
     Task<Result<void>> compare_with_chain(std::vector<UnrecordedEpochs> validators);
 };
 
-Task<Result<void>> HistoryCheck::run() {
+Task<Result<KeysWithoutHistory>> HistoryCheck::run() {
     const Result<bool> unused = co_await protectors_unused();
     if (!unused) co_return unused.error();
     if (unused.value() && !input_.all_keys_known) {
@@ -101,20 +103,26 @@ Task<Result<void>> HistoryCheck::run() {
                           "a remote signer has not listed its keys, so their slashing-protection data cannot be checked");
     }
     const std::string file = input_.settings.data_dir + "/history-checked";
-    KeySet checked = unused.value() ? KeySet{} : read_checked_keys(file);
+    KeySet checked;
+    auto read = [file] { return read_checked_keys(file); };
+    if (!unused.value()) checked = co_await input_.files.reader().run(std::move(read));
     std::vector<PublicKey> keys = input_.keys;
     std::erase_if(keys, [&](const PublicKey& key) {
         const duties::KeyLocation location = input_.registry.location(key);
         const bool of_api = location == duties::KeyLocation::kKeymanager || location == duties::KeyLocation::kKeymanagerRemote;
         return checked.contains(key) || (of_api && !unused.value());
     });
-    if (keys.empty() && !unused.value()) co_return success();
+    if (keys.empty() && !unused.value()) co_return KeysWithoutHistory{};
     checked.insert(keys.begin(), keys.end());
     if (!keys.empty()) {
         const Result<void> complete = co_await check(std::move(keys));
         HOLDFAST_CO_TRY(complete);
     }
-    co_return write_checked_keys(file, checked);
+    const bool none_left = stopped_.size() + inactive_ == input_.keys.size() && !input_.repeated;
+    if (!stopped_.empty() && (unused.value() || none_left)) co_return incomplete_history(stopped_.begin()->second, now());
+    for (const auto& [key, evidence] : stopped_) checked.erase(key);
+    StateFile{input_.files, file}.store([checked = std::move(checked)] { return render_checked_keys(checked); });
+    co_return stopped_;
 }
 
 Task<Result<bool>> HistoryCheck::protectors_unused() {
@@ -145,6 +153,7 @@ Task<Result<void>> HistoryCheck::wait_for_synced_node() {
 
 // Those of `keys` that are active on the chain and have never attested through these protectors.
 Task<Result<std::vector<ActiveKey>>> HistoryCheck::find_active(std::vector<PublicKey> keys) {
+    const std::size_t count = keys.size();
     const auto found = co_await input_.nodes.validators(std::move(keys), kEvidenceTimeout);
     if (!found) co_return failure(ErrorCode::kUnavailable, found.error().message);
     std::map<PublicKey, ActiveKey> active;
@@ -154,6 +163,7 @@ Task<Result<std::vector<ActiveKey>>> HistoryCheck::find_active(std::vector<Publi
         active.emplace(validator.key, ActiveKey{validator.key, validator.index, validator.activates.value_or(Epoch{})});
         asked.push_back(validator.key);
     }
+    inactive_ = count - asked.size();
     if (asked.empty()) co_return std::vector<ActiveKey>{};
     const auto approved = std::make_shared<KeySet>();
     protection::CallOptions options = call_options(asked.size());
@@ -185,13 +195,24 @@ Task<Result<void>> HistoryCheck::check(std::vector<PublicKey> keys) {
     HistoryStatement statement{input_.settings.new_validators};
     if (input_.settings.last_signed_epoch != Settings::kNoEpoch)
         statement.last_signed = Epoch{input_.settings.last_signed_epoch};
-    HOLDFAST_CO_TRY(std::vector<UnrecordedEpochs> unrecorded, find_unrecorded(active.value(), statement, now()));
+    HOLDFAST_CO_TRY(check_statement(statement, now()));
+    std::vector<UnrecordedEpochs> unrecorded;
+    for (const ActiveKey& key : active.value()) {
+        const Result<std::optional<UnrecordedEpochs>> found = find_unrecorded(key, statement, now());
+        if (!found) {
+            stopped_.emplace(key.key, found.error().message);
+        } else if (const std::optional<UnrecordedEpochs>& epochs = found.value()) {
+            unrecorded.push_back(*epochs);
+        }
+    }
     const Result<void> idle = co_await compare_with_chain(std::move(unrecorded));
     HOLDFAST_CO_TRY(idle);
     // No record keeps these keys from signing a second time in that epoch.
+    if (stopped_.size() == active.value().size()) co_return success();
     if (statement.last_signed == now()) log_info("Waiting for the end of epoch {}, the --last-signed-epoch", now().value);
     while (statement.last_signed == now()) co_await sleep_for(input_.clock, kSyncPause);
-    const auto without = std::ranges::count(active.value(), false, &ActiveKey::imported);
+    const auto without = std::ranges::count_if(
+        active.value(), [this](const ActiveKey& key) { return !key.imported && !stopped_.contains(key.key); });
     if (without > 0) {
         log_warn("{} without slashing-protection data, as {} allows",
                  count_text(static_cast<std::uint64_t>(without), "active validator starts", "active validators start"),
@@ -235,7 +256,9 @@ Task<Result<void>> HistoryCheck::compare_with_chain(std::vector<UnrecordedEpochs
     const Epoch newest_reported = beacon::newest_liveness_epoch(input_.nodes, current);
     for (std::uint64_t back = 0; back <= current.value; ++back) {
         const Epoch epoch{current.value - back};
-        std::erase_if(validators, [epoch](const UnrecordedEpochs& validator) { return validator.first > epoch; });
+        std::erase_if(validators, [this, epoch](const UnrecordedEpochs& validator) {
+            return validator.first > epoch || stopped_.contains(validator.key);
+        });
         if (validators.empty()) break;
         std::vector<ValidatorIndex> indices;
         indices.reserve(validators.size());
@@ -248,6 +271,7 @@ Task<Result<void>> HistoryCheck::compare_with_chain(std::vector<UnrecordedEpochs
                     ", and no beacon node serves its blocks, so the slashing-protection data cannot be checked yet");
         }
         if (!found && epoch > newest_reported) continue;
+        if (!found && input_.repeated) co_return found.error();
         if (!found) {
             log_warn(
                 "Cannot confirm that the slashing-protection data is complete: no beacon node reports who signed in epoch "
@@ -257,7 +281,7 @@ Task<Result<void>> HistoryCheck::compare_with_chain(std::vector<UnrecordedEpochs
             continue;
         }
         for (const UnrecordedEpochs& validator : validators) {
-            if (found.value().contains(validator.index)) co_return signed_unrecorded(validator, epoch, now());
+            if (found.value().contains(validator.index)) stopped_.emplace(validator.key, signed_unrecorded(validator, epoch));
         }
     }
     co_return success();
@@ -265,9 +289,9 @@ Task<Result<void>> HistoryCheck::compare_with_chain(std::vector<UnrecordedEpochs
 
 }  // namespace
 
-Task<Result<void>> require_history(HistoryCheckInput input, SteadyTime deadline) {
+Task<Result<KeysWithoutHistory>> require_history(HistoryCheckInput input, SteadyTime deadline) {
     HistoryCheck check{std::move(input), deadline};
-    const Result<void> result = co_await check.run();
+    const Result<KeysWithoutHistory> result = co_await check.run();
     co_return result;
 }
 

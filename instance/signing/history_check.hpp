@@ -5,10 +5,13 @@
 // exemption holds while no instance has used the protectors' databases.
 #pragma once
 
+#include <map>
+#include <string>
 #include <vector>
 
 #include "instance/config/settings.hpp"
 #include "shared/base/result.hpp"
+#include "shared/base/state_files.hpp"
 #include "shared/base/task.hpp"
 #include "shared/base/time.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
@@ -22,12 +25,18 @@ struct HistoryCheckInput {
     Clock& clock;
     net::HttpClient& http;  // holds the instance's certificate
     beacon::BeaconNodes& nodes;
+    StateFiles& files;
     std::vector<PublicKey> keys;
     bool all_keys_known{true};  // false: a remote signer has not listed its keys
+    bool repeated{false};       // an earlier check has stopped these keys, so only a complete comparison releases them
 };
 
-// kRefused: the operator must act. Any other failure may be temporary.
-[[nodiscard]] Task<Result<void>> require_history(HistoryCheckInput input, SteadyTime deadline);
+// With the evidence against each.
+using KeysWithoutHistory = std::map<PublicKey, std::string>;
+
+// Returns the keys that must not sign. kRefused if the whole database is in doubt, or no key is left: the operator must act.
+// Any other failure may be temporary.
+[[nodiscard]] Task<Result<KeysWithoutHistory>> require_history(HistoryCheckInput input, SteadyTime deadline);
 
 // Whether a protector's JSON record of one key has attestation data. Only its own approvals do; imports have none.
 [[nodiscard]] bool has_attestation_data(std::string_view record);

@@ -35,11 +35,18 @@ struct UnrecordedEpochs {
     Epoch first;
 };
 
-// kRefused if a key has neither data nor a statement, or if these are too old to be compared with the chain.
-[[nodiscard]] Result<std::vector<UnrecordedEpochs>> find_unrecorded(const std::vector<ActiveKey>& keys,
-                                                                    const HistoryStatement& statement, Epoch now);
+// kRefused if the statement is about the future.
+[[nodiscard]] Result<void> check_statement(const HistoryStatement& statement, Epoch now);
 
-// The refusal for a validator that has signed in `epoch`, which its data does not cover.
-[[nodiscard]] Error signed_unrecorded(const UnrecordedEpochs& validator, Epoch epoch, Epoch now);
+// Nothing if no epoch needs a comparison. Fails, with the evidence, if the key has neither data nor a statement, or if these
+// are too old to be compared with the chain.
+[[nodiscard]] Result<std::optional<UnrecordedEpochs>> find_unrecorded(const ActiveKey& key, const HistoryStatement& statement,
+                                                                      Epoch now);
+
+// The evidence against a validator that has signed in `epoch`, which its data does not cover.
+[[nodiscard]] std::string signed_unrecorded(const UnrecordedEpochs& validator, Epoch epoch);
+
+// The refusal to start, with what the operator can do.
+[[nodiscard]] Error incomplete_history(const std::string& evidence, Epoch now);
 
 }  // namespace holdfast::instance

@@ -95,6 +95,11 @@ keymanager::ManagerDependencies ManagedKeys::manager_dependencies() {
 keymanager::ManagerHooks ManagedKeys::manager_hooks() {
     keymanager::ManagerHooks hooks;
     hooks.has = [this](const PublicKey& key) { return has(key); };
+    hooks.is_remote = [this](const PublicKey& key) -> std::optional<bool> {
+        if (has(key)) return !backends_.local->has(key);
+        const duties::ExpectedKey* expected = hooks_.expected(key);
+        return expected == nullptr ? std::nullopt : std::optional{expected->remote};
+    };
     hooks.disabled = [this](const PublicKey& key) { return registry_.is_disabled(key); };
     // Before attach(), it is not known which keystores are left over.
     hooks.applied_entry = [this](const PublicKey& key) {
@@ -106,6 +111,7 @@ keymanager::ManagerHooks ManagedKeys::manager_hooks() {
     };
     hooks.remove = [this](const std::vector<PublicKey>& keys) {
         backends_.local->remove(keys);
+        if (signing::RemoteSignerPool* listed = hooks_.remote()) listed->exclude(keys);
         update_joints();
     };
     hooks.use_remote = [this](const std::map<PublicKey, std::string>& keys) {

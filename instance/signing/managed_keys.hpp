@@ -33,6 +33,7 @@ struct ManagedKeysHooks {
     std::function<protection::QuorumClient*()> quorum;
     std::function<signing::SigningDoor*()> signer;  // signs with any key
     std::function<signing::RemoteSignerPool*()> remote;
+    std::function<const duties::ExpectedKey*(const PublicKey&)> expected;  // see KeyStates::find()
     // Called when the set of keys, or a key's settings, have changed in registry.
     std::function<void()> on_keys;
     std::function<void()> on_settings;

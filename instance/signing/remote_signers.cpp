@@ -39,6 +39,7 @@ void use_hooks(signing::RemoteSignerPoolOptions& options, SignerHooks hooks) {
     options.may_probe = std::move(hooks.may_probe);
     options.is_suspended = std::move(hooks.is_suspended);
     options.is_active = std::move(hooks.is_active);
+    options.lacks_keys = std::move(hooks.lacks_keys);
 }
 
 std::vector<signing::RemoteSignerPool*> backends_of(const RemoteSigners& signers) {
@@ -48,27 +49,27 @@ std::vector<signing::RemoteSignerPool*> backends_of(const RemoteSigners& signers
     return backends;
 }
 
+bool is_used_from(const RemoteSigners& signers, const signing::RemoteSignerPool& backend, const PublicKey& key) {
+    // A key from the API takes precedence over the same key in the list of a configured signer.
+    const bool overridden = &backend == signers.configured && signers.added != nullptr && signers.added->has(key);
+    return !overridden && !(signers.needs_no_signer && signers.needs_no_signer(key));
+}
+
 // How many of the remote keys have a usable signer.
 struct Coverage {
     std::size_t keys{0};
     std::vector<PublicKey> out_of_reach;  // of `keys`
-    std::vector<PublicKey> vanished;
     std::size_t without_signer{0};
 
-    [[nodiscard]] bool complete() const { return out_of_reach.empty() && vanished.empty() && without_signer == 0; }
+    [[nodiscard]] bool complete() const { return out_of_reach.empty() && without_signer == 0; }
 };
 
 Coverage coverage_of(const RemoteSigners& signers) {
     Coverage coverage;
     for (const signing::RemoteSignerPool* backend : backends_of(signers)) {
-        const auto counts = [&](const PublicKey& key) {
-            // A key from the API takes precedence over the same key in the list of a configured signer.
-            const bool overridden = backend == signers.configured && signers.added != nullptr && signers.added->has(key);
-            return !overridden && !(signers.needs_no_signer && signers.needs_no_signer(key));
-        };
+        const auto counts = [&](const PublicKey& key) { return is_used_from(signers, *backend, key); };
         coverage.keys += backend->key_count();
         std::ranges::copy_if(backend->out_of_reach(), std::back_inserter(coverage.out_of_reach), counts);
-        std::ranges::copy_if(backend->vanished(), std::back_inserter(coverage.vanished), counts);
     }
     if (signers.added != nullptr) coverage.without_signer = signers.added->without_signer().size();
     return coverage;
@@ -79,10 +80,6 @@ std::string describe_gaps(const Coverage& coverage) {
     std::string text;
     if (!coverage.out_of_reach.empty())
         text += "; no signer is available for " + std::to_string(coverage.out_of_reach.size()) + " of them";
-    if (!coverage.vanished.empty()) {
-        text += "; " + std::to_string(coverage.vanished.size()) + " keys of active validators are no longer listed, such as " +
-                to_hex(coverage.vanished.front()) + ": load them at the signer, or restart this instance if that is intended";
-    }
     if (coverage.without_signer > 0) {
         text += "; " + std::to_string(coverage.without_signer) + " remote keys have no URL, and --remote-signer is not set";
     }
@@ -206,8 +203,28 @@ std::vector<signing::RemoteSignerState> RemoteSigners::states() const {
 
 std::vector<PublicKey> RemoteSigners::unsignable_keys() const { return coverage_of(*this).out_of_reach; }
 
+std::set<PublicKey> RemoteSigners::unlisted_keys() const {
+    std::set<PublicKey> keys;
+    for (const signing::RemoteSignerPool* backend : backends_of(*this)) {
+        for (const PublicKey& key : backend->unlisted()) {
+            if (is_used_from(*this, *backend, key)) keys.insert(key);
+        }
+    }
+    return keys;
+}
+
+bool RemoteSigners::all_respond() const {
+    return std::ranges::all_of(backends_of(*this), &signing::RemoteSignerPool::all_respond);
+}
+
 std::optional<validator::HealthCheck> RemoteSigners::check(const signing::SigningDoor& all, bool on_duty) const {
-    const Coverage coverage = coverage_of(*this);
+    Coverage coverage = coverage_of(*this);
+    const bool signs_nothing = !coverage.out_of_reach.empty() && coverage.out_of_reach.size() >= all.key_count();
+    if (!signs_nothing && !coverage.out_of_reach.empty()) {
+        // The check `expected_keys` reports these.
+        const std::set<PublicKey> unlisted = unlisted_keys();
+        std::erase_if(coverage.out_of_reach, [&unlisted](const PublicKey& key) { return unlisted.contains(key); });
+    }
     const std::vector<signing::RemoteSignerState> known = states();
     if (known.empty() && coverage.complete()) return std::nullopt;
     validator::HealthCheck result{health::Check::kRemoteSigners, true, ""};
@@ -215,7 +232,7 @@ std::optional<validator::HealthCheck> RemoteSigners::check(const signing::Signin
     const bool refuses = on_duty && std::ranges::any_of(backends, &signing::RemoteSignerPool::has_refusal);
     result.ok =
         coverage.complete() && !refuses && std::ranges::none_of(backends, &signing::RemoteSignerPool::has_health_warning);
-    result.extent = validator::total_if(!coverage.out_of_reach.empty() && coverage.out_of_reach.size() >= all.key_count());
+    result.extent = validator::total_if(signs_nothing);
     if (result.extent == validator::Extent::kPartial)
         result.problem = coverage.complete() ? health::ProblemCode::kSignerFault : health::ProblemCode::kSignerLacksKeys;
     if (refuses && coverage.complete()) result.problem = health::ProblemCode::kSignerRefuses;

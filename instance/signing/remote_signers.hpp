@@ -43,6 +43,7 @@ struct SignerHooks {
     KeyFilter may_probe;
     KeyFilter is_suspended;
     KeyFilter is_active;
+    std::function<bool()> lacks_keys;
 };
 
 // `here`: the keys in local keystores, which take precedence over the same keys at a signer. All arguments must outlive the
@@ -73,7 +74,11 @@ struct RemoteSigners {
     [[nodiscard]] std::vector<signing::RemoteSignerState> states() const;
     // The keys that no signer can sign for now.
     [[nodiscard]] std::vector<PublicKey> unsignable_keys() const;
-    // The check "remote_signers"; nothing without signers. It fails if a key cannot be signed for, an active key has vanished
+    // The keys that are in use, but that every signer's latest list lacks.
+    [[nodiscard]] std::set<PublicKey> unlisted_keys() const;
+    // Every signer is reachable, and has listed keys.
+    [[nodiscard]] bool all_respond() const;
+    // The check "remote_signers"; nothing without signers. It fails if a key's signer does not work,
     // or a usable signer reports a fault. It moves duty only if none of the keys of `all` can be signed for.
     // A refusal counts only on duty, because a standby cannot see it end.
     [[nodiscard]] std::optional<validator::HealthCheck> check(const signing::SigningDoor& all, bool on_duty) const;

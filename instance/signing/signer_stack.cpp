@@ -1,5 +1,6 @@
 #include "instance/signing/signer_stack.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "instance/nodes/measured.hpp"
@@ -100,6 +101,14 @@ void SignerStack::update_registry() const {
     if (has_added_backend_) deps_.registry.set_remote_keys(backends_->keys());
 }
 
+void SignerStack::use_key_list(std::set<PublicKey> keys) {
+    if (remote_ == nullptr) return;
+    std::vector<PublicKey> removed = remote_->keys();
+    std::erase_if(removed, [&keys](const PublicKey& key) { return keys.contains(key); });
+    deps_.registry.add_unlisted_keys(removed);
+    remote_->name(std::move(keys));
+}
+
 SignerHooks SignerStack::signer_hooks() {
     SignerHooks hooks;
     hooks.chain = [this]() -> std::optional<signing::SignedChain> {
@@ -117,6 +126,10 @@ SignerHooks SignerStack::signer_hooks() {
         if (engine == nullptr || !engine->validators().known()) return true;
         return engine->has_duties(deps_.registry.validator_key(key));
     };
+    hooks.lacks_keys = [this] {
+        return std::ranges::any_of(deps_.key_states.missing(),
+                                   [](const auto& entry) { return entry.second.remote && !entry.second.loaded; });
+    };
     return hooks;
 }
 
@@ -128,6 +141,7 @@ Task<Result<void>> SignerStack::load_managed() {
     hooks.quorum = [this] { return deps_.connections.quorum; };
     hooks.signer = [this] { return guarded_ ? &layers_->exit_signer(*guarded_) : nullptr; };
     hooks.remote = [this] { return remote_; };
+    hooks.expected = [this](const PublicKey& key) { return deps_.key_states.find(key); };
     hooks.on_keys = deps_.on_keys;
     hooks.on_settings = deps_.on_settings;
     hooks.signers = signer_hooks();

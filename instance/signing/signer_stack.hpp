@@ -10,6 +10,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "instance/nodes/connections.hpp"
 #include "instance/signing/managed_keys.hpp"
 #include "instance/signing/signer_layers.hpp"
+#include "shared/duties/registry/key_states.hpp"
 #include "shared/signing/folder_use.hpp"
 #include "shared/signing/guarded_signer.hpp"
 #include "shared/signing/keystore_directory.hpp"
@@ -30,6 +32,7 @@ struct SignerStackDependencies {
     Clock& clock;
     const Settings& settings;
     duties::ValidatorRegistry& registry;
+    const duties::KeyStates& key_states;
     WorkerPool& workers;
     StateFiles& files;
     net::HttpClient& cluster_http;
@@ -60,6 +63,16 @@ public:
     [[nodiscard]] std::vector<PublicKey> validator_keys() const;
     // Tells the registry which keys the remote signers have now.
     void update_registry() const;
+    // Replaces the keys of --remote-signer-keys.
+    void use_key_list(std::set<PublicKey> keys);
+    // These keys of --remote-signer are not used, until the next call.
+    void withhold_remote_keys(std::set<PublicKey> keys) {
+        if (remote_ != nullptr) remote_->withhold(std::move(keys));
+    }
+    // Whether --remote-signer-keys is set, and lacks the key.
+    [[nodiscard]] bool list_omits(const PublicKey& key) const { return remote_ != nullptr && remote_->omits(key); }
+    // Whether the key is among those of --remote-signer.
+    [[nodiscard]] bool has_remote_key(const PublicKey& key) const { return remote_ != nullptr && remote_->has(key); }
     // load() waits for a remote signer, or has failed for lack of one.
     [[nodiscard]] bool awaits_signers() const { return awaits_signers_; }
 

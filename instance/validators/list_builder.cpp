@@ -41,6 +41,8 @@ Suspension suspension_of(const validator::Engine& engine, const PublicKey& key) 
     if (halt == HaltReason::kSlashed || halt == HaltReason::kSlashing) return Suspension::kSlashing;
     if (halt) return halt == HaltReason::kSecondSigner ? Suspension::kDoppelgangerFound : Suspension::kHalted;
     if (!safety.slashing().allows(key)) return Suspension::kSlashing;
+    if (const auto absent = engine.validators().absent().find(key); absent != engine.validators().absent().end())
+        return absent->second == duties::Absence::kNoHistory ? Suspension::kHistoryMissing : Suspension::kKeyMissing;
     if (safety.doppelganger().rule().found().contains(key)) return Suspension::kDoppelgangerFound;
     return safety.doppelganger().allows(key) ? Suspension::kNone : Suspension::kDoppelgangerCheck;
 }

@@ -18,7 +18,15 @@
 namespace holdfast::instance {
 
 // Why an enabled key signs nothing.
-enum class Suspension : std::uint8_t { kNone, kDoppelgangerCheck, kDoppelgangerFound, kSlashing, kHalted };
+enum class Suspension : std::uint8_t {
+    kNone,
+    kDoppelgangerCheck,
+    kDoppelgangerFound,
+    kSlashing,
+    kHalted,
+    kKeyMissing,
+    kHistoryMissing
+};
 
 struct ValidatorRow {
     PublicKey key;

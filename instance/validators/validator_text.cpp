@@ -134,6 +134,9 @@ std::string suspension_explanation(Suspension suspension, const ViewContext& con
         case Suspension::kSlashing:
             return "It does not sign because a slashing was detected. Stop every other client that has these keys.";
         case Suspension::kHalted: return "It is halted at the protectors and does not sign. See holdfast protection halts.";
+        case Suspension::kKeyMissing: return "Its key has disappeared, so it does not sign. See holdfast status.";
+        case Suspension::kHistoryMissing:
+            return "Its slashing-protection data is incomplete, so it does not sign. See holdfast status.";
         case Suspension::kNone: break;
     }
     return {};
@@ -206,6 +209,8 @@ std::string_view to_string(Suspension suspension) {
         case Suspension::kDoppelgangerFound: return "doppelganger_found";
         case Suspension::kSlashing: return "slashing_detected";
         case Suspension::kHalted: return "halted";
+        case Suspension::kKeyMissing: return "key_missing";
+        case Suspension::kHistoryMissing: return "history_missing";
         case Suspension::kNone: break;
     }
     return {};

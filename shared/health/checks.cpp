@@ -26,9 +26,19 @@ constexpr std::array kCheckRows{
              .name = "remote_signers",
              .impact = Impact::kUnable,
              .partial = Partial{Impact::kWarning, "only some keys lack a signer, or a signer refuses"},
-             .passes =
-                 "every remote key has a working signer, no active key has vanished, and no usable signer reports a fault "
-                 "or, on duty, has refused the last block or attestation",
+             .passes = "the signer of every remote key works, and no usable signer reports a fault or, on duty, has refused "
+                       "the last block or attestation",
+             .stop = true},
+    CheckRow{.id = Check::kExpectedKeys,
+             .name = "expected_keys",
+             .impact = Impact::kWarning,
+             .passes = "every key of an active validator that this instance has loaded is still at its source, unless it was "
+                       "deleted, disabled or halted",
+             .stop = true},
+    CheckRow{.id = Check::kHistory,
+             .name = "history",
+             .impact = Impact::kSafetyStop,
+             .passes = "with `--require-history`: no key is stopped for lack of its slashing-protection data",
              .stop = true},
     CheckRow{.id = Check::kDuties,
              .name = "duties",

@@ -14,6 +14,8 @@ enum class Check : std::uint8_t {
     kProtectors,
     kSigner,
     kRemoteSigners,
+    kExpectedKeys,
+    kHistory,
     kDuties,
     kDutyLoop,
     kWorkers,

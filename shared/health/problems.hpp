@@ -60,6 +60,8 @@ enum class ProblemCode : std::uint8_t {
     kNoKeys,
     kSignerDown,
     kSignerLacksKeys,
+    kKeysMissing,
+    kHistoryMissing,
     kSignerRefuses,
     kSignerFault,
     kForkUnsupported,

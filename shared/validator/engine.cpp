@@ -105,6 +105,26 @@ void Engine::look_at_keys() {
     lookup_due_ = true;
 }
 
+ValidatorSet::KeyChange Engine::update_key_set() {
+    std::vector<PublicKey> keys = door_.keys();
+    std::ranges::sort(keys);
+    duties::AbsentKeys absent = hooks_.absent_keys ? hooks_.absent_keys(keys) : duties::AbsentKeys{};
+    return validators_.use_keys(std::move(keys), std::move(absent));
+}
+
+void Engine::take_keys() {
+    const ValidatorSet::KeyChange change = update_key_set();
+    if (change.empty()) return;
+    if (!change.added.empty() || !change.removed.empty()) {
+        log_info("Keys changed: {} added, {} removed, {} in total", change.added.size(), change.removed.size(),
+                 validators_.keys().size());
+    }
+    quorum_.note_keys(validators_.keys(), clock_.steady());
+    safety_->on_keys(change);
+    on_validators_changed();
+    if (hooks_.on_keys) hooks_.on_keys();
+}
+
 void Engine::request_stop() {
     stop_requested_ = true;
     stop_.notify_all();
@@ -253,6 +273,7 @@ Task<Result<void>> Engine::start(SteadyTime deadline) {
     for (const protection::MemberStatus& member : quorum_.members()) {
         if (!member.votes()) log_warn("Protector {} ({}): {}", member.name, member.url, member.detail);
     }
+    update_key_set();
     make_safety();
     std::optional<KeptDuties> kept = co_await load_kept();
     if (!kept) {
@@ -306,13 +327,8 @@ void Engine::make_safety() {
     safety_ = std::make_unique<EngineSafety>(
         parts(), quorum_, validators_, [this] { on_validators_changed(); }, options, std::move(inclusion));
     validators_.hold_back([this](const PublicKey& key) { return safety_->allows(key); });
-    const auto on_keys = [this](const ValidatorSet::KeyChange& change) {
-        quorum_.note_keys(validators_.keys(), clock_.steady());
-        safety_->on_keys(change);
-        on_validators_changed();
-        if (hooks_.on_keys) hooks_.on_keys();
-    };
-    watch_ = std::make_unique<ValidatorWatch>(parts(), validators_, *safety_, options_.call_timeout, on_keys, [this] {
+    const auto take = [this] { take_keys(); };
+    watch_ = std::make_unique<ValidatorWatch>(parts(), validators_, *safety_, options_.call_timeout, take, [this] {
         if (duties_) duties_->on_validators_changed();
     });
 }

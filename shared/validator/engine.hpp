@@ -80,6 +80,8 @@ struct EngineHooks {
     std::function<void()> on_turn;
     // What is wrong with the machine's clock while the engine's is right: see CheckedClock. Else empty.
     std::function<std::string()> clock_trouble;
+    // Given the door's keys in ascending order, returns the expected keys that must not be asked to sign. May be empty.
+    std::function<duties::AbsentKeys(const std::vector<PublicKey>&)> absent_keys;
     // The door has other keys than before: they are looked up now.
     std::function<void()> on_keys;
     // How the keys' signers are, if there is more to it than that keys are loaded; else nothing.
@@ -112,6 +114,8 @@ public:
 
     // The door has other keys than before: they are looked up soon, not only in the next epoch.
     void look_at_keys();
+    // After start(): applies the door's keys and the absent ones at once, without a lookup.
+    void take_keys();
     // Block settings from now on. Beacon nodes and builders learn of a change within a slot.
     void use_proposers(duties::ProposerSettings proposers) {
         proposers.version = options_.proposers.version + 1;
@@ -206,6 +210,7 @@ private:
     Task<std::optional<KeptDuties>> load_kept();
     Task<void> keep_duties();
     [[nodiscard]] duties::DutyParts parts();
+    ValidatorSet::KeyChange update_key_set();
     void make_safety();
     void on_validators_changed();
     void make_duties();

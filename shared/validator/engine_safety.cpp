@@ -7,6 +7,7 @@ namespace holdfast::validator {
 EngineSafety::EngineSafety(const duties::DutyParts& parts, protection::QuorumClient& quorum, const ValidatorSet& validators,
                            std::function<void()> on_change, const EngineSafetyOptions& options, InclusionHooks inclusion)
     : nodes_{parts.nodes},
+      validators_{validators},
       on_change_{std::move(on_change)},
       inclusion_{parts.clock, parts.nodes, parts.slots, std::move(inclusion)},
       halts_{parts.clock,
@@ -32,10 +33,20 @@ EngineSafety::EngineSafety(const duties::DutyParts& parts, protection::QuorumCli
                 on_change_,
                 options.slashing} {
     doppelganger_.add(validators.keys());
+    doppelganger_.on_left(keys_that_left());
+}
+
+std::vector<PublicKey> EngineSafety::keys_that_left() const {
+    std::vector<PublicKey> keys;
+    for (const auto& [key, absence] : validators_.absent()) {
+        if (validators_.has_left(key)) keys.push_back(key);
+    }
+    return keys;
 }
 
 Task<void> EngineSafety::begin(SteadyTime deadline) {
     co_await halts_.begin(deadline);
+    if (const std::vector<PublicKey> left = keys_that_left(); !left.empty()) halts_.on_keys(left);
     evidence_.settle();
     co_await doppelganger_.begin(deadline);
 }
@@ -44,7 +55,12 @@ void EngineSafety::on_keys(const ValidatorSet::KeyChange& change) {
     doppelganger_.forget(change.removed);
     slashing_.forget(change.removed);
     if (!change.added.empty()) doppelganger_.add(change.added);
-    halts_.on_keys(change.removed);
+    doppelganger_.on_left(change.left);
+    doppelganger_.forget(change.returned);
+    if (!change.returned.empty()) doppelganger_.add(change.returned);
+    std::vector<PublicKey> gone = change.removed;
+    gone.insert(gone.end(), change.left.begin(), change.left.end());
+    halts_.on_keys(gone);
 }
 
 void EngineSafety::on_halts(const HaltWatch::Change& change) {

@@ -49,7 +49,9 @@ public:
     void on_validators(const std::vector<beacon::Validator>& validators) { slashing_.on_validators(validators); }
     void on_inactive(const std::vector<PublicKey>& keys) { doppelganger_.on_inactive(keys); }
 
-    [[nodiscard]] bool is_cleared(const PublicKey& key) const { return doppelganger_.allows(key) && slashing_.allows(key); }
+    [[nodiscard]] bool is_cleared(const PublicKey& key) const {
+        return doppelganger_.allows(key) && slashing_.allows(key) && !validators_.absent().contains(key);
+    }
     // Not suspended: see signing_guard.cpp.
     [[nodiscard]] bool allows(const PublicKey& key) const { return is_cleared(key) && !halts_.halted(key); }
     [[nodiscard]] std::vector<HealthCheck> checks() const { return {doppelganger_.check(), slashing_.check()}; }
@@ -62,6 +64,7 @@ public:
 
 private:
     beacon::BeaconNodes& nodes_;
+    const ValidatorSet& validators_;
     std::function<void()> on_change_;
     InclusionCheck inclusion_;
     HaltWatch halts_;
@@ -69,6 +72,7 @@ private:
     DoppelgangerWatch doppelganger_;
     SlashingDetection slashing_;
 
+    [[nodiscard]] std::vector<PublicKey> keys_that_left() const;
     void on_halts(const HaltWatch::Change& change);
 };
 

@@ -13,6 +13,11 @@ using SharedIndices = std::shared_ptr<const ValidatorSet::Indices>;
 
 bool same(const SharedIndices& one, const SharedIndices& other) { return one == other || *one == *other; }
 
+bool has_left_in(const duties::AbsentKeys& absent, const PublicKey& key) {
+    const auto found = absent.find(key);
+    return found != absent.end() && found->second != duties::Absence::kMissing;
+}
+
 template <class Entries, class Takes>
 SharedIndices indices_of(const Entries& entries, Takes takes) {
     auto indices = std::make_shared<ValidatorSet::Indices>();
@@ -45,9 +50,21 @@ void ValidatorSet::renew_active() {
     ++version_;
 }
 
-ValidatorSet::KeyChange ValidatorSet::use_keys(std::vector<PublicKey> keys) {
-    std::ranges::sort(keys);
+bool ValidatorSet::has_left(const PublicKey& key) const { return has_left_in(absent_, key); }
+
+ValidatorSet::KeyChange ValidatorSet::use_keys(std::vector<PublicKey> keys, duties::AbsentKeys absent) {
+    for (const auto& [key, absence] : absent) keys.push_back(key);
+    if (!std::ranges::is_sorted(keys)) std::ranges::sort(keys);
+    keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
     KeyChange change;
+    for (const auto& [key, absence] : absent) {
+        if (has_left_in(absent, key) && !has_left(key)) change.left.push_back(key);
+    }
+    for (const auto& [key, absence] : absent_) {
+        if (has_left(key) && !has_left_in(absent, key) && std::ranges::binary_search(keys, key)) change.returned.push_back(key);
+    }
+    change.absence_changed = absent != absent_;
+    absent_ = std::move(absent);
     std::ranges::set_difference(keys, keys_, std::back_inserter(change.added));
     std::ranges::set_difference(keys_, keys, std::back_inserter(change.removed));
     keys_ = std::move(keys);

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "shared/beacon/messages/chain_types.hpp"
+#include "shared/duties/registry/key_states.hpp"
 
 namespace holdfast::validator {
 
@@ -25,9 +26,16 @@ public:
     struct KeyChange {
         std::vector<PublicKey> added;
         std::vector<PublicKey> removed;
-        [[nodiscard]] bool empty() const { return added.empty() && removed.empty(); }
+        std::vector<PublicKey> left;      // see has_left(); they may be among `added`
+        std::vector<PublicKey> returned;  // they had left
+        bool absence_changed{false};
+        [[nodiscard]] bool empty() const { return added.empty() && removed.empty() && !absence_changed; }
     };
-    KeyChange use_keys(std::vector<PublicKey> keys);
+    // The absent keys stay ours, so that their duties and other signers are known.
+    KeyChange use_keys(std::vector<PublicKey> keys, duties::AbsentKeys absent = {});
+    [[nodiscard]] const duties::AbsentKeys& absent() const { return absent_; }
+    // The key no longer counts as permitted to sign here.
+    [[nodiscard]] bool has_left(const PublicKey& key) const;
 
     // Takes what a node said of our keys; others' keys are ignored, a key that it does not name is unknown to the chain.
     // True if active() or with_index() has changed.
@@ -86,6 +94,7 @@ private:
     using SharedIndices = std::shared_ptr<const Indices>;
 
     std::vector<PublicKey> keys_;                     // sorted
+    duties::AbsentKeys absent_;                       // of keys_
     std::vector<Known> known_;                        // those on the chain, by key
     std::vector<std::string> words_;                  // every status that was ever heard
     std::unordered_map<PublicKey, Epoch> activates_;  // of those that are pending

@@ -72,7 +72,7 @@ Task<void> ValidatorWatch::wait_for_keys(WallTime until) {
 }
 
 Task<Result<void>> ValidatorWatch::refresh() {
-    take_keys();
+    take_keys_();
     const Result<ValidatorLookup::Found> found = co_await lookup_.look_up(validators_, current_epoch());
     if (!found) co_return found.error();
     std::vector<beacon::Validator> said = found.value().slashed;
@@ -91,15 +91,6 @@ Task<Result<void>> ValidatorWatch::refresh() {
     }
     log_exits();
     co_return success();
-}
-
-// Signers may have got others since the last look.
-void ValidatorWatch::take_keys() {
-    const ValidatorSet::KeyChange change = validators_.use_keys(parts_.door.keys());
-    if (change.empty()) return;
-    log_info("Keys changed: {} added, {} removed, {} in total", change.added.size(), change.removed.size(),
-             validators_.keys().size());
-    on_keys_(change);
 }
 
 // Once when it is known, and once when they have left.

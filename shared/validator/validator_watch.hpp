@@ -13,16 +13,14 @@ namespace holdfast::validator {
 
 class ValidatorWatch {
 public:
-    using OnKeys = std::function<void(const ValidatorSet::KeyChange&)>;
-
-    // The references must outlive the object. `on_change`: other validators are active.
+    // The references must outlive the object. `take_keys` updates the set's keys. `on_change`: other validators are active.
     ValidatorWatch(duties::DutyParts parts, ValidatorSet& validators, EngineSafety& safety, Duration call_timeout,
-                   OnKeys on_keys, std::function<void()> on_change)
+                   std::function<void()> take_keys, std::function<void()> on_change)
         : parts_{std::move(parts)},
           validators_{validators},
           safety_{safety},
           lookup_{parts_.clock, parts_.nodes, call_timeout},
-          on_keys_{std::move(on_keys)},
+          take_keys_{std::move(take_keys)},
           on_change_{std::move(on_change)} {}
 
     // The first lookup.
@@ -40,7 +38,7 @@ private:
     ValidatorSet& validators_;
     EngineSafety& safety_;
     ValidatorLookup lookup_;
-    OnKeys on_keys_;
+    std::function<void()> take_keys_;
     std::function<void()> on_change_;
     std::optional<WallTime> updated_;
     bool keys_changed_{false};
@@ -50,7 +48,6 @@ private:
     [[nodiscard]] Epoch current_epoch() const { return parts_.epoch_of(parts_.slots.slot_at(parts_.clock.now())); }
     Task<void> wait_for_keys(WallTime until);
     Task<Result<void>> refresh();
-    void take_keys();
     void log_exits();
 };
 

@@ -43,7 +43,9 @@ class RemoteSigner:
     def kill(self) -> None:
         self.process.kill()
 
-    def restart(self) -> None:
+    def restart(self, argv: list[str] | None = None) -> None:
+        """`argv` replaces the command line, such as to change the keys."""
+        self._argv = argv or self._argv
         tls = ["--tls-port", self.tls_url.rsplit(":", 1)[1]] if self.tls_url else []
         self._start("--port", self.url.rsplit(":", 1)[1], *tls)
 

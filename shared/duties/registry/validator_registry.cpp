@@ -242,6 +242,9 @@ bool ValidatorRegistry::is_excluded_by_peer(const PublicKey& key) const {
 
 std::vector<PublicKey> ValidatorRegistry::excluded_keys() const {
     std::set<PublicKey> excluded = disabled_;
+    for (const PublicKey& key : unlisted_) {
+        if (location(key) == KeyLocation::kUnknown) excluded.insert(key);
+    }
     if (book_ != nullptr) {
         for (const keymanager::KeyState state : {keymanager::KeyState::kLeaving, keymanager::KeyState::kGone}) {
             for (const PublicKey& key : book_->in_state(state)) excluded.insert(key);

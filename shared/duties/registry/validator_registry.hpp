@@ -122,6 +122,8 @@ public:
     void add_folder(const signing::KeyFolder& folder);
     void add_folder(const signing::KeystoreLoad& load);
     void set_remote_keys(const std::vector<PublicKey>& keys);
+    // The operator has removed these from the list of remote keys. They count as deleted until a source has them again.
+    void add_unlisted_keys(const std::vector<PublicKey>& keys) { unlisted_.insert(keys.begin(), keys.end()); }
     // The store must outlive all queries. Deletions take effect immediately; call this again after its settings change.
     void set_keymanager(const keymanager::KeyRegistry& book);
     // Call it again whenever a registration changes.
@@ -181,6 +183,7 @@ private:
     std::set<PublicKey> folder_keys_;
     std::set<PublicKey> unused_keystores_;
     std::set<PublicKey> remote_keys_;
+    std::set<PublicKey> unlisted_;
     std::set<PublicKey> disabled_;
     std::set<PublicKey> disabled_by_folder_;
     std::set<PublicKey> enabled_again_;

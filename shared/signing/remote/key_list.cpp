@@ -18,18 +18,13 @@ Result<void> take_key(const std::string& text, std::set<PublicKey>& keys) {
 }
 
 Result<void> take_keys_of(const std::string& file, std::set<PublicKey>& keys) {
-    HOLDFAST_TRY(const std::vector<PublicKey> listed, read_key_file(file));
+    HOLDFAST_TRY(const std::string text, read_text_file(file, kKeyFileMax));
+    HOLDFAST_TRY(const std::vector<PublicKey> listed, parse_key_list(text, file));
     keys.insert(listed.begin(), listed.end());
-    if (!listed.empty()) return success();
-    return failure(
-        ErrorCode::kInvalidArgument,
-        file + " lists no public key; add the keys of this instance, or remove the option to use all keys of the signer");
+    return success();
 }
 
-}  // namespace
-
-Result<std::vector<PublicKey>> read_key_file(const std::string& file) {
-    HOLDFAST_TRY(const std::string text, read_text_file(file, kKeyFileMax));
+Result<std::vector<PublicKey>> parse_key_lines(const std::string& text, const std::string& file) {
     std::istringstream lines{text};
     std::size_t number = 0;
     std::vector<PublicKey> keys;
@@ -49,10 +44,25 @@ Result<std::vector<PublicKey>> read_key_file(const std::string& file) {
     return keys;
 }
 
+}  // namespace
+
+Result<std::vector<PublicKey>> read_key_file(const std::string& file) {
+    HOLDFAST_TRY(const std::string text, read_text_file(file, kKeyFileMax));
+    return parse_key_lines(text, file);
+}
+
+Result<std::vector<PublicKey>> parse_key_list(const std::string& text, const std::string& file) {
+    Result<std::vector<PublicKey>> keys = parse_key_lines(text, file);
+    if (!keys || !keys.value().empty()) return keys;
+    return failure(
+        ErrorCode::kInvalidArgument,
+        file + " lists no public key; add the keys of this instance, or remove the option to use all keys of the signer");
+}
+
 std::set<PublicKey> read_key_list(const std::vector<std::string>& items, std::vector<std::string>& problems) {
     std::set<PublicKey> keys;
     for (const std::string& item : items) {
-        const Result<void> taken = item.starts_with("0x") ? take_key(item, keys) : take_keys_of(item, keys);
+        const Result<void> taken = names_key_file(item) ? take_keys_of(item, keys) : take_key(item, keys);
         if (!taken) problems.push_back("remote-signer-keys: " + taken.error().message);
     }
     return keys;

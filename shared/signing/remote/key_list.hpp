@@ -11,6 +11,10 @@ namespace holdfast::signing {
 
 // One key per line, or a JSON array. "#" begins a comment.
 [[nodiscard]] Result<std::vector<PublicKey>> read_key_file(const std::string& file);
+// The same for the text of a list of remote keys, which must not be empty. `file` names it in errors.
+[[nodiscard]] Result<std::vector<PublicKey>> parse_key_list(const std::string& text, const std::string& file);
+// Whether an item of --remote-signer-keys is a file, and not a key.
+[[nodiscard]] inline bool names_key_file(const std::string& item) { return !item.starts_with("0x"); }
 
 // Each item is a public key, or a file of them (one per line, or a JSON array). A file without keys is an error. Adds every
 // error to `problems`. Blocks on the disk.

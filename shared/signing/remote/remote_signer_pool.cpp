@@ -102,13 +102,7 @@ void RemoteSignerPool::merge_lists() {
     if (all_listed()) {
         for (const auto& signer : signers_) all.insert(signer->listed().keys().begin(), signer->listed().keys().end());
     }
-    std::erase_if(all, [this](const PublicKey& key) { return options_.excluded.contains(key); });
-    std::size_t vanished = 0;
-    for (const PublicKey& key : keys_) {
-        if (all_listed() && !all.contains(key) && is_active(key) && vanished_.insert(key).second) ++vanished;
-    }
-    if (vanished > 0) log_warn("{} active validators stopped signing: no remote signer lists their keys any more", vanished);
-    std::erase_if(vanished_, [&all](const PublicKey& key) { return all.contains(key); });
+    std::erase_if(all, [this](const PublicKey& key) { return options_.excluded.contains(key) || withheld_.contains(key); });
     keys_.assign(all.begin(), all.end());
     by_offer_.clear();
     for (const PublicKey& key : keys_) {
@@ -124,11 +118,20 @@ void RemoteSignerPool::name(std::set<PublicKey> keys) {
     merge_lists();
 }
 
+void RemoteSignerPool::exclude(const std::vector<PublicKey>& keys) {
+    options_.excluded.insert(keys.begin(), keys.end());
+    if (std::ranges::any_of(keys, [this](const PublicKey& key) { return has(key); })) merge_lists();
+}
+
+void RemoteSignerPool::withhold(std::set<PublicKey> keys) {
+    withheld_ = std::move(keys);
+    merge_lists();
+}
+
 std::vector<std::size_t> RemoteSignerPool::holders(const PublicKey& key) const {
     std::vector<std::size_t> list;
     std::vector<std::size_t> unlisted;  // signers without a known list, which may have the key
-    if (options_.excluded.contains(key)) return list;
-    if (!all_listed() && !options_.named.contains(key)) return list;
+    if (options_.excluded.contains(key) || omits(key)) return list;
     for (std::size_t i = 0; i < signers_.size(); ++i) {
         if (signers_[i]->listed().keys().contains(key)) list.push_back(i);
         if (!signers_[i]->listed().known()) unlisted.push_back(i);

@@ -46,6 +46,8 @@ struct RemoteSignerPoolOptions {
     std::function<bool(const PublicKey&)> is_suspended{};
     // Whether the key's validator has duties. Only then is its absence from the lists a fault. Empty: all have.
     std::function<bool(const PublicKey&)> is_active{};
+    // Whether remote keys are missing. The lists are then fetched in every slot. May be empty.
+    std::function<bool()> lacks_keys{};
 };
 
 class RemoteSignerPool final : public SigningDoor {
@@ -66,6 +68,12 @@ public:
 
     // Replaces the named keys.
     void name(std::set<PublicKey> keys);
+    // Adds to the excluded keys.
+    void exclude(const std::vector<PublicKey>& keys);
+    // Leaves out these keys too, until the next call.
+    void withhold(std::set<PublicKey> keys);
+    // Whether only named keys are used, and this is none of them.
+    [[nodiscard]] bool omits(const PublicKey& key) const { return !all_listed() && !options_.named.contains(key); }
 
     // Fetches the key lists: until a key is known if `needs_keys`, otherwise once per signer. Returns kUnavailable at
     // `deadline`, with each signer's error.
@@ -79,8 +87,10 @@ public:
     [[nodiscard]] std::vector<RemoteSignerState> states() const;
     // Keys for which no signer is currently known to be usable.
     [[nodiscard]] std::vector<PublicKey> out_of_reach() const;
-    // Keys of active validators that left keys() because no signer lists them any more.
-    [[nodiscard]] const std::set<PublicKey>& vanished() const { return vanished_; }
+    // Those of keys() that every signer's latest list lacks.
+    [[nodiscard]] std::vector<PublicKey> unlisted() const;
+    // Every signer is reachable, and has listed keys.
+    [[nodiscard]] bool all_respond() const;
     // A usable signer reports a fault on its health page, or rejects a fork.
     [[nodiscard]] bool has_health_warning() const;
     // A signer has refused its last block or attestation, within the two epochs in which every active key has a duty.
@@ -100,7 +110,7 @@ private:
     std::shared_ptr<DecodedKeys> decoded_;
     std::vector<PublicKey> keys_;
     std::map<std::vector<std::size_t>, std::vector<PublicKey>> by_offer_;  // keys_, by the signers whose latest list has them
-    std::set<PublicKey> vanished_;
+    std::set<PublicKey> withheld_;
     std::vector<std::optional<PublicKey>> probed_keys_;  // by signer: the key of its last successful probe
     std::vector<std::optional<Duration>> probe_times_;   // by signer: how long its last probe took, if it succeeded
     std::size_t probes_{0};

@@ -235,11 +235,18 @@ Task<void> RemoteSignerPool::probe_forks(std::shared_ptr<RemoteSigner> signer, S
     signer->on_fork_probe(problem);
 }
 
+std::vector<PublicKey> RemoteSignerPool::unlisted() const {
+    const auto found = by_offer_.find({});
+    return found == by_offer_.end() ? std::vector<PublicKey>{} : found->second;
+}
+
+bool RemoteSignerPool::all_respond() const {
+    return std::ranges::all_of(signers_, [](const auto& signer) { return signer->reachable() && signer->listed().known(); });
+}
+
 bool RemoteSignerPool::misses_keys() const {
-    if (!vanished_.empty()) return true;
-    const auto unlisted = by_offer_.find({});
-    return unlisted != by_offer_.end() &&
-           std::ranges::any_of(unlisted->second, [this](const PublicKey& key) { return is_active(key); });
+    return (options_.lacks_keys && options_.lacks_keys()) ||
+           std::ranges::any_of(unlisted(), [this](const PublicKey& key) { return is_active(key); });
 }
 
 std::vector<PublicKey> RemoteSignerPool::out_of_reach() const {

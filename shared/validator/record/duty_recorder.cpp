@@ -43,28 +43,29 @@ public:
             Attester& attester = due.attesters.emplace_back(Attester{duty.validator_index});
             attester.position = static_cast<std::uint16_t>(duty.validator_committee_index);
             attester.committee = static_cast<std::uint8_t>(duty.committee_index.value);
-            attester.suspended = is_suspended(duty);
+            attester.suspended = note_suspension(duty);
         }
     }
     void add(std::span<const beacon::ProposerDuty> proposers) {
         const auto duty = std::ranges::find(proposers, slot_, &beacon::ProposerDuty::slot);
         // The genesis block has no proposer.
         if (duty != proposers.end() && slot_.value > 0 && is_ours(*duty))
-            due.proposer = DueValidator{duty->validator_index, is_suspended(*duty)};
+            due.proposer = DueValidator{duty->validator_index, note_suspension(*duty)};
     }
     void add(std::span<const beacon::SyncDuty> members, bool known_to_sign) {
         for (const beacon::SyncDuty& member : members) {
             if (!known_to_sign && !is_ours(member)) continue;
             for (const std::uint64_t position : member.positions) {
                 if (position > UINT16_MAX) continue;
-                due.sync_seats.push_back({member.validator_index, static_cast<std::uint16_t>(position), is_suspended(member)});
+                due.sync_seats.push_back(
+                    {member.validator_index, static_cast<std::uint16_t>(position), note_suspension(member)});
             }
         }
     }
     void add(std::span<const beacon::PtcDuty> members) {
         for (const beacon::PtcDuty& member : members) {
             if (member.slot == slot_ && is_ours(member))
-                due.payload_attesters.push_back({member.validator_index, is_suspended(member)});
+                due.payload_attesters.push_back({member.validator_index, note_suspension(member)});
         }
     }
 
@@ -81,8 +82,12 @@ private:
         return found != validators_.active_on_chain().end() && found->second == duty.validator_index;
     }
     template <class Duty>
-    [[nodiscard]] bool is_suspended(const Duty& duty) const {
-        return suspensions_.covers(duty.validator_index, slot_);
+    [[nodiscard]] bool note_suspension(const Duty& duty) {
+        if (!suspensions_.covers(duty.validator_index, slot_)) return false;
+        const auto absent = validators_.absent().find(duty.key);
+        if (absent != validators_.absent().end() && absent->second != duties::Absence::kNoHistory)
+            due.without_key.push_back(duty.validator_index);
+        return true;
     }
 };
 

@@ -66,6 +66,7 @@ void SlotRecord::add_due(DueInSlot due, Slot now) {
         if (in_doubt_) payload_attesters_.clear();
         add_new_validators(payload_attesters_, std::move(due.payload_attesters));
     }
+    without_key_.insert(due.without_key.begin(), due.without_key.end());
     complete_ = due.complete || (complete_ && !in_doubt_);
     in_doubt_ = false;
     changed_ = true;

@@ -43,7 +43,8 @@ struct DueInSlot {
     std::optional<DueValidator> proposer{};
     std::vector<SyncSeat> sync_seats{};
     std::vector<DueValidator> payload_attesters{};
-    bool complete{true};  // the attesters and the proposer are known for all validators
+    std::vector<ValidatorIndex> without_key{};  // those of the suspended validators whose key is missing
+    bool complete{true};                        // the attesters and the proposer are known for all validators
 };
 
 // Duties of one kind that this instance has reported as failed for one reason.
@@ -137,6 +138,7 @@ private:
     std::vector<SyncSeat> sync_seats_;  // by validator
     std::vector<DueValidator> payload_attesters_;
 
+    std::set<ValidatorIndex> without_key_;
     unsigned reported_kinds_{0};
     unsigned published_kinds_{0};
     std::vector<DutyFailure> failures_;
@@ -178,7 +180,8 @@ private:
 
     [[nodiscard]] const DutyFailure* main_failure(duties::DutyKind kind) const;
     [[nodiscard]] std::string detail_of(duties::DutyKind kind, duties::MissedReason reason) const;
-    [[nodiscard]] duties::MissedReason reason_for(duties::DutyKind kind, bool suspended) const;
+    [[nodiscard]] duties::MissedReason reason_for(duties::DutyKind kind, ValidatorIndex validator, bool suspended) const;
+    [[nodiscard]] duties::MissedReason reason_while_suspended(ValidatorIndex validator) const;
     [[nodiscard]] duties::MissedReason reason_for(const Attester& attester) const;
     [[nodiscard]] Judgement without_evidence(duties::MissedReason reason, bool failed, bool is_final,
                                              const RecordContext& context) const;

@@ -27,11 +27,6 @@ bool is_shown_by_blocks(DutyKind kind) {
            kind == DutyKind::kSyncMessage;
 }
 
-// An outage of the beacon nodes causes a doppelganger wait, and the duty would be lost without that wait too.
-MissedReason reason_while_suspended(MissedReason unsigned_reason) {
-    return unsigned_reason == MissedReason::kTooFewNodes ? unsigned_reason : MissedReason::kSuspended;
-}
-
 }  // namespace
 
 // Groups the duties that have the same kind, result and reason.
@@ -79,11 +74,17 @@ std::string SlotRecord::detail_of(DutyKind kind, MissedReason reason) const {
     return !ran && reason == unsigned_reason_ ? "this process was not running" : "";
 }
 
-MissedReason SlotRecord::reason_for(DutyKind kind, bool suspended) const {
+// An outage of the beacon nodes causes a doppelganger wait, and the duty would be lost without that wait too.
+MissedReason SlotRecord::reason_while_suspended(ValidatorIndex validator) const {
+    if (without_key_.contains(validator)) return MissedReason::kSigningFailed;
+    return unsigned_reason_ == MissedReason::kTooFewNodes ? unsigned_reason_ : MissedReason::kSuspended;
+}
+
+MissedReason SlotRecord::reason_for(DutyKind kind, ValidatorIndex validator, bool suspended) const {
     // Reports of the other kinds may be about other validators.
     const bool attempted = (kind == DutyKind::kProposal || kind == DutyKind::kEnvelope) && has_reported(kind);
     // A standby's own wait says nothing about the instance on duty.
-    if (suspended && !attempted && unsigned_reason_ != MissedReason::kOffDuty) return reason_while_suspended(unsigned_reason_);
+    if (suspended && !attempted && unsigned_reason_ != MissedReason::kOffDuty) return reason_while_suspended(validator);
     if (const DutyFailure* failure = main_failure(kind)) return failure->reason;
     if (has_published(kind)) return MissedReason::kNotIncluded;
     // A hold stops only attestations.
@@ -93,7 +94,7 @@ MissedReason SlotRecord::reason_for(DutyKind kind, bool suspended) const {
 MissedReason SlotRecord::reason_for(const Attester& attester) const {
     if (attester.published) return MissedReason::kNotIncluded;
     if (attester.failure) return *attester.failure;
-    if (attester.suspended && unsigned_reason_ != MissedReason::kOffDuty) return reason_while_suspended(unsigned_reason_);
+    if (attester.suspended && unsigned_reason_ != MissedReason::kOffDuty) return reason_while_suspended(attester.validator);
     if (waiting_ > 0) return MissedReason::kPublishFailed;
     // Such a report names no validators.
     const bool not_adoptable = std::ranges::count(failures_, MissedReason::kNotAdoptable, &DutyFailure::reason) > 0;
@@ -163,7 +164,7 @@ bool SlotRecord::payload_is_missing() const {
 void SlotRecord::collect_proposal(const RecordContext& context, Collector& collector) const {
     if (!proposer_) return;
     const auto add = [&, proposer = *proposer_](DutyKind kind, bool done, bool missing) {
-        const MissedReason reason = reason_for(kind, proposer.suspended);
+        const MissedReason reason = reason_for(kind, proposer.validator, proposer.suspended);
         Judgement judgement = without_evidence(reason, failed_here(kind, context), proposal_final_, context);
         if (done) judgement = {DutyResult::kDone};
         if (missing) judgement = {DutyResult::kMissed, reason};
@@ -182,7 +183,7 @@ void SlotRecord::collect_sync_messages(const RecordContext& context, Collector& 
         const auto last = std::find_if(first, sync_seats_.end(),
                                        [&first](const SyncSeat& seat) { return seat.validator != first->validator; });
         const auto included = std::count_if(first, last, [](const SyncSeat& seat) { return seat.included; });
-        const MissedReason reason = reason_for(DutyKind::kSyncMessage, first->suspended);
+        const MissedReason reason = reason_for(DutyKind::kSyncMessage, first->validator, first->suspended);
         Judgement judgement{DutyResult::kMissed, reason};
         if (included > 0) judgement = {included == last - first ? DutyResult::kDone : DutyResult::kDonePoorly};
         if (!next_block_)
@@ -199,7 +200,7 @@ void SlotRecord::collect_payload_votes(const RecordContext& context, Collector& 
     const bool ours = state_ == State::kOnDuty && !left_payload_votes_ && !context.has_dv_peers;
     for (const DueValidator& member : payload_attesters_) {
         if (std::ranges::binary_search(reported_payload_attesters_, member.validator)) continue;
-        const MissedReason reason = reason_for(DutyKind::kPayloadAttestation, member.suspended);
+        const MissedReason reason = reason_for(DutyKind::kPayloadAttestation, member.validator, member.suspended);
         Judgement judgement{payload_votes_final_ ? DutyResult::kUnknown : DutyResult::kPending};
         const bool unreported = member.suspended || !has_reported(DutyKind::kPayloadAttestation);
         if (ours && unreported && has_block_ && context.now > slot_ && reason != MissedReason::kOffDuty)

@@ -59,7 +59,11 @@ void EngineReports::on_duty_report(const duties::DutyReport& report) {
 }
 
 std::vector<PublicKey> EngineReports::unsignable_keys() const {
-    return sources_.unsignable_keys ? sources_.unsignable_keys() : std::vector<PublicKey>{};
+    std::vector<PublicKey> keys = sources_.unsignable_keys ? sources_.unsignable_keys() : std::vector<PublicKey>{};
+    const duties::AbsentKeys& absent = parts_.validators.absent();
+    std::erase_if(keys, [&absent](const PublicKey& key) { return absent.contains(key); });
+    for (const auto& [key, absence] : absent) keys.push_back(key);
+    return keys;
 }
 
 void EngineReports::remember(const duties::SlotReport& report) {

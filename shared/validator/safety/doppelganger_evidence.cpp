@@ -279,7 +279,9 @@ Task<void> DoppelgangerWatch::update_sought(const duties::DutyBook& duties) {
     for (const auto& [key, index] : active_()) {
         sought_.proposers.insert(index);
         sought_keys_.insert_or_assign(index, key);
-        if (!current.contains(index) && !rule_.allows(key) && is_searched(key, current_slot())) missing.push_back(index);
+        // A key that is missing from its source may be cleared, and is not in the book either.
+        const bool left_out = !rule_.allows(key) || duties.knows(now);
+        if (!current.contains(index) && left_out && is_searched(key, current_slot())) missing.push_back(index);
     }
     if (!missing.empty()) {
         std::ranges::sort(missing);
@@ -378,7 +380,8 @@ Task<Result<std::optional<protection::BlockMark>>> DoppelgangerWatch::conflictin
 // The previous client's last messages are no evidence.
 bool DoppelgangerWatch::predates_import(const PublicKey& key, const ForeignMessage& message) const {
     if (halts_.unless_imported_since(key, message.own)) return false;
-    return nodes_.spec().epoch_of(message.last) <= rule_.imported_in(key) || message.last <= added_without_wait_in_;
+    const std::optional<Epoch> imported = left_.contains(key) ? left_.at(key) : rule_.imported_in(key);
+    return nodes_.spec().epoch_of(message.last) <= imported || message.last <= added_without_wait_in_;
 }
 
 Task<void> DoppelgangerWatch::investigate(ForeignMessages suspects) {
@@ -446,6 +449,8 @@ void DoppelgangerWatch::on_foreign(const ForeignMessages& messages) {
             }
         } else if (in_force(SafetyRule::kWeakEvidenceWaits)) {
             if (permitted && !rule_.found().contains(key)) doubt_all(unrecorded_message(key, message.last));
+            // It gets the full wait when it returns.
+            if (left_.contains(key)) continue;
             rule_.on_found(key, nodes_.spec().epoch_of(message.last), current_epoch());
         }
     }

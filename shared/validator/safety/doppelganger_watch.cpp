@@ -77,7 +77,15 @@ void DoppelgangerWatch::forget(const std::vector<PublicKey>& keys) {
         never_attested_.erase(key);
         inactive_.erase(key);
         unsure_.erase(key);
+        left_.erase(key);
     }
+}
+
+void DoppelgangerWatch::on_left(const std::vector<PublicKey>& keys) {
+    std::map<PublicKey, std::optional<Epoch>> left;
+    for (const PublicKey& key : keys) left.emplace(key, rule_.imported_in(key));
+    forget(keys);
+    left_.merge(left);
 }
 
 void DoppelgangerWatch::on_halts(const HaltWatch::Change& change) {
@@ -87,10 +95,12 @@ void DoppelgangerWatch::on_halts(const HaltWatch::Change& change) {
         never_attested_.erase(key);
         unsure_.erase(key);
     }
-    if (change.lifted.empty()) return;
+    std::vector<PublicKey> lifted = change.lifted;
+    std::erase_if(lifted, [this](const PublicKey& key) { return left_.contains(key); });
+    if (lifted.empty()) return;
     follow_clock();
-    rule_.on_lifted(change.lifted, current_epoch());
-    add(change.lifted);
+    rule_.on_lifted(lifted, current_epoch());
+    add(lifted);
 }
 
 void DoppelgangerWatch::on_inactive(const std::vector<PublicKey>& keys) {

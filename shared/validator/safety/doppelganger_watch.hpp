@@ -51,6 +51,8 @@ public:
     void add(const std::vector<PublicKey>& keys);
     // Stops watching keys that this instance no longer uses.
     void forget(const std::vector<PublicKey>& keys);
+    // Until forget(), these keys wait for nothing, and proof of another signer halts only them.
+    void on_left(const std::vector<PublicKey>& keys);
     // A halted key is not watched, and gets the full wait after its lift.
     void on_halts(const HaltWatch::Change& change);
     // A lookup has just found that these keys are not active validators. Any other key is cleared only by a search for it.
@@ -92,8 +94,8 @@ public:
     [[nodiscard]] bool cannot_check() const {
         return failing_since_ && *failing_since_ + 2 < current_slot() && rule_.watched().size() > rule_.doubted();
     }
-    // Whether the key has passed its first wait, or has signed here since its import.
-    [[nodiscard]] bool established(const PublicKey& key) const { return !rule_.imported_in(key); }
+    // Whether the key has passed its first wait, or has signed here since its import, and has not left.
+    [[nodiscard]] bool established(const PublicKey& key) const { return !rule_.imported_in(key) && !left_.contains(key); }
     [[nodiscard]] const Doppelganger& rule() const { return rule_; }
     // The health check `doppelganger` fails once one is found, or while keys are blocked for longer than announced. It causes
     // no failover: the other instance would find the same.
@@ -141,6 +143,7 @@ private:
     std::optional<bool> by_blocks_;                                 // too few nodes report liveness; empty: not queried yet
     std::optional<Epoch> judged_;                                   // the last epoch evaluated from blocks
 
+    std::map<PublicKey, std::optional<Epoch>> left_;  // with the epoch of its import, if it never passed its wait
     std::set<PublicKey> inactive_;
     Epoch inactive_in_;                         // of the nodes' heads at that lookup
     bool awaits_lookup_{false};                 // review() has left out keys for want of one

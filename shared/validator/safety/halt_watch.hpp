@@ -63,6 +63,7 @@ public:
     // Whether a quorum of protectors has reported its halts since startup.
     [[nodiscard]] bool known() const { return known_; }
     [[nodiscard]] bool has(protection::HaltId id) const { return records_->find(id) != nullptr; }
+    [[nodiscard]] const protection::HaltRecords& records() const { return *records_; }
     [[nodiscard]] std::optional<Epoch> doubt() const { return doubt_; }
     [[nodiscard]] const std::map<PublicKey, Epoch>& cleared() const { return cleared_; }
     // False without a data directory, and while the file cannot be written.

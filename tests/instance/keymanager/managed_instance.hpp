@@ -150,6 +150,10 @@ public:
         manager.reset();
         ManagerHooks hooks;
         hooks.has = [this](const PublicKey& key) { return local_keys_.contains(key) || remote.contains(key); };
+        hooks.is_remote = [this](const PublicKey& key) -> std::optional<bool> {
+            if (!local_keys_.contains(key) && !remote.contains(key)) return std::nullopt;
+            return remote.contains(key);
+        };
         hooks.disabled = [this](const PublicKey& key) { return disabled.contains(key); };
         hooks.add = [this](const signing::LoadedKeys& keys) {
             for (const PublicKey& key : keys.keys) {

@@ -14,9 +14,11 @@ ActiveKey active_since(std::uint64_t activation, std::optional<Epoch> recorded =
 
 // The first epoch that the chain must confirm, "none", or the refusal.
 std::string first_unrecorded(const ActiveKey& key, const HistoryStatement& statement) {
-    const auto found = find_unrecorded({key}, statement, kHistoryNow);
-    if (!found) return found.error().message;
-    return found.value().empty() ? "none" : to_string(found.value().front().first);
+    const Result<void> valid = check_statement(statement, kHistoryNow);
+    if (!valid) return valid.error().message;
+    const auto found = find_unrecorded(key, statement, kHistoryNow);
+    if (!found) return incomplete_history(found.error().message, kHistoryNow).message;
+    return found.value() ? to_string(found.value()->first) : "none";
 }
 
 TEST(HistoryRules, WithoutDataOrStatement_AnActiveKeyIsRefused) {

@@ -6,6 +6,7 @@ holdfast_test(duties_test
         proposal/builder_registrations_test.cpp duty_report_test.cpp proposal/fee_recipient_history_test.cpp
         proposal/external_builders_test.cpp proposal/preparation_sender_test.cpp proposal/proposal_choosing_test.cpp
         proposal/proposal_duty_test.cpp proposal/proposal_publishing_test.cpp proposal/proposer_preparation_test.cpp
+        registry/key_states_test.cpp
         registry/proposer_settings_test.cpp proposal/signed_block_test.cpp proposal/proposal_problems_test.cpp
         attestation/aggregation_duty_test.cpp sync_committee/head_majority_test.cpp ptc/payload_attestation_duty_test.cpp
         ptc/payload_duties_test.cpp performing_test.cpp attestation/selection_proofs_test.cpp parallel_signing_test.cpp

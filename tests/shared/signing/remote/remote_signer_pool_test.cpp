@@ -513,16 +513,16 @@ TEST_F(SignerMonitoringTest, ActiveKeysThatVanish_AreReportedUntilTheyReturn) {
     one.signer.unlisted = 2;
     ASSERT_EQ(lost_after_examining(), 2U);
     exited.insert(pool->out_of_reach().front());
-    const std::vector<PublicKey> active = pool->out_of_reach();
-    ASSERT_THAT(active, SizeIs(1));
+    ASSERT_THAT(pool->out_of_reach(), SizeIs(1));
+    EXPECT_THAT(pool->unlisted(), SizeIs(2));
     // The lists of two epochs.
     for (int i = 0; i < 2; ++i) ASSERT_TRUE(run(signer->list_keys(clock.steady() + net::kLong)).has_value());
     EXPECT_EQ(lost_after_examining(), 0U);
     EXPECT_THAT(pool->keys(), SizeIs(2));
-    EXPECT_THAT(pool->vanished(), ElementsAre(active.front()));
     one.signer.unlisted = 0;
     run(pool->examine());
-    EXPECT_THAT(pool->vanished(), IsEmpty());
+    EXPECT_THAT(pool->keys(), SizeIs(4));
+    EXPECT_THAT(pool->unlisted(), IsEmpty());
 }
 
 // The keys are added at run time, each with its own signer.
