@@ -41,9 +41,9 @@ constexpr std::array kReasons{
                      "on duty."},
     MissedReasonText{MissedReason::kNotAdoptable, "not_adoptable",
                      "the previous instance recorded an attestation that cannot be republished",
-                     "After a failover, the protectors hold an attestation for this epoch without its data, or for a "
-                     "different duty. A second attestation for the epoch would be refused, so none is signed. The previous"
-                     " instance may have published the recorded one."},
+                     "After a failover or an import, the protectors hold an attestation for this epoch without its data, or "
+                     "for a different duty. A second attestation for the epoch would be refused, so none is signed. The "
+                     "previous instance or client may have published the recorded one."},
     MissedReasonText{MissedReason::kSigningFailed, "signing_failed", "the message could not be signed",
                      "The signer refused or failed, or the key is not loaded. Check the signer's log. The slot's log line "
                      "contains the error."},

@@ -139,10 +139,9 @@ void Takeover::leave_out(const std::vector<PublicKey>& keys, Epoch target) {
 }
 
 void Takeover::take(Epoch target, protection::AdoptionPlan plan) {
-    const Slot now = slots_.slot_at(clock_.now());
     const std::vector<PublicKey> lost = ours(plan.lost);
     leave_out(lost, target);
-    report_lost(now, target, lost.size(), "the protectors' record does not contain the attestation data");
+    report_left_out(target, lost, "the protectors' record does not contain the attestation data");
     for (const protection::AdoptedGroup& group : plan.adopt) {
         std::vector<PublicKey> keys = ours(group.keys);
         if (keys.empty()) continue;
@@ -150,7 +149,7 @@ void Takeover::take(Epoch target, protection::AdoptionPlan plan) {
         if (is_message(group)) {
             recorded_.push_back({*group.data, std::move(keys)});
         } else {
-            report_lost(now, target, keys.size(), "the recorded data does not match what was signed on this chain");
+            report_left_out(target, keys, "the recorded data does not match what was signed on this chain");
         }
     }
 }
@@ -217,14 +216,27 @@ Task<Result<std::vector<AttesterDuty>>> Takeover::duties_of(Recorded message, St
     }
 }
 
-void Takeover::report_lost(Slot slot, Epoch target, std::size_t count, const std::string& why) {
-    if (count == 0) return;
+// Their duties may be in later slots, which get no report of their own.
+void Takeover::report_left_out(Epoch target, const std::vector<PublicKey>& keys, const std::string& why) {
+    duties::ValidatorNames names;
+    for (const PublicKey& key : keys) names.add(validators_().at(key));
     duties::SlotReport report;
+    report.miss(duties::MissedReason::kNotAdoptable, names, why);
+    send_report(std::move(report), slots_.slot_at(clock_.now()), target, keys.size());
+}
+
+void Takeover::report_lost(Slot slot, Epoch target, std::size_t count, const std::string& why) {
+    duties::SlotReport report;
+    report.miss(duties::MissedReason::kNotAdoptable, count, why);
+    send_report(std::move(report), slot, target, count);
+}
+
+void Takeover::send_report(duties::SlotReport report, Slot slot, Epoch target, std::size_t count) {
+    if (count == 0) return;
     report.slot = slot;
     report.epoch = target;
     report.due = count;
     report.adopted = true;
-    report.miss(duties::MissedReason::kNotAdoptable, count, why);
     log_warn("{}", describe(report));
     if (observer_) observer_(report);
 }

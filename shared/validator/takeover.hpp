@@ -63,6 +63,8 @@ private:
     [[nodiscard]] bool is_message(const protection::AdoptedGroup& group) const;
     Task<void> publish_one(Recorded message, SteadyTime end);
     Task<Result<std::vector<beacon::AttesterDuty>>> duties_of(Recorded message, SteadyTime end);
+    void report_left_out(Epoch target, const std::vector<PublicKey>& keys, const std::string& why);
+    void send_report(duties::SlotReport report, Slot slot, Epoch target, std::size_t count);
     void report_lost(Slot slot, Epoch target, std::size_t count, const std::string& why);
 };
 

@@ -62,6 +62,11 @@ SlotRecord* DutyRecord::find(Slot slot) {
 void DutyRecord::add_due(Slot slot, DueInSlot due) {
     SlotRecord* record = find(slot);
     if (record == nullptr) return;
+    if (const auto left_out = left_out_.find(epoch_of(slot)); left_out != left_out_.end()) {
+        for (Attester& attester : due.attesters) {
+            if (left_out->second.contains(attester.validator)) attester.failure = duties::MissedReason::kNotAdoptable;
+        }
+    }
     record->add_due(std::move(due), context_.now);
     record->refresh(context_);
 }
@@ -105,6 +110,9 @@ void DutyRecord::on_published(const ethereum::AttestationData& data, std::span<c
 
 void DutyRecord::on_report(const duties::SlotReport& report, const SlotRecord::LossOf& loss_of, const RecordContext& context) {
     context_ = context;
+    if (const auto lost = report.missed.find(duties::MissedReason::kNotAdoptable); lost != report.missed.end()) {
+        for (const ValidatorIndex validator : lost->second.validators.all()) left_out_[report.epoch].insert(validator);
+    }
     SlotRecord* record = find(report.slot);
     if (record == nullptr) return;
     record->on_report(report, loss_of);
@@ -195,6 +203,7 @@ void DutyRecord::forget() {
     earlier_attempts_.resize(std::min(earlier_attempts_.size(), kEarlierAttemptsMax));
     const Epoch first = epoch_of(slots_.empty() ? context_.now : slots_.begin()->first);
     sizes_.erase(sizes_.begin(), sizes_.lower_bound(first));
+    left_out_.erase(left_out_.begin(), left_out_.lower_bound(first));
 }
 
 std::optional<Slot> DutyRecord::first_open() const {

@@ -7,6 +7,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -82,7 +83,8 @@ private:
     Slots slots_;
     RecordContext context_;
     std::map<Epoch, CommitteeSizes> sizes_;
-    std::deque<ProposalAttempt> earlier_attempts_;  // newest first
+    std::map<Epoch, std::set<ValidatorIndex>> left_out_;  // by a takeover, because of their records
+    std::deque<ProposalAttempt> earlier_attempts_;        // newest first
     std::optional<IncludedAttestation> first_included_;
 
     [[nodiscard]] Epoch epoch_of(Slot slot) const { return Epoch{slot.value / slots_per_epoch_}; }
