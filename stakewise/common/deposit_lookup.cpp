@@ -36,6 +36,19 @@ bool withdraws_to(const Root& credentials, const Address& vault) {
            credentials == withdrawal_credentials({vault, ValidatorType::kCompounding, {}});
 }
 
+bool is_compounding(const Root& credentials) {
+    constexpr std::uint8_t kCompoundingPrefix = 2;
+    return credentials.bytes[0] == kCompoundingPrefix;
+}
+
+std::optional<StakeObstacle> obstacle_of(const beacon::Validator& validator) {
+    if (validator.status.ends_with("_slashed")) return StakeObstacle::kSlashed;
+    if (validator.exits) return StakeObstacle::kExit;
+    if (!is_compounding(validator.withdrawal_credentials.value_or(Root{}))) return StakeObstacle::kNotCompounding;
+    if (validator.balance >= kDepositMax) return StakeObstacle::kFull;
+    return std::nullopt;
+}
+
 Root digest_of(const beacon::PendingDeposit& deposit) {
     const ethereum::DepositMessage message{deposit.key, deposit.withdrawal_credentials, deposit.amount};
     return ethereum::hash_pair(ethereum::ssz::hash_tree_root(message), ethereum::sha256(deposit.signature.bytes));
@@ -66,6 +79,16 @@ Task<Result<std::uint64_t>> count_validators(beacon::RegistryClient& registry, S
 KeyState state_of(const KeyStates& states, const PublicKey& key) {
     const auto found = states.find(key);
     return found == states.end() ? KeyState::kUnused : found->second;
+}
+
+std::string_view describe(StakeObstacle obstacle) {
+    switch (obstacle) {
+        case StakeObstacle::kSlashed: return "is slashed";
+        case StakeObstacle::kExit: return "is exiting or has exited";
+        case StakeObstacle::kNotCompounding: return "has no compounding (0x02) credentials";
+        case StakeObstacle::kFull: break;
+    }
+    return "already has 2,048 ETH";
 }
 
 std::vector<BeaconAddress> beacon_addresses(net::HttpClient& client, const std::vector<std::string>& urls) {
@@ -193,6 +216,35 @@ Task<Result<std::set<PublicKey>>> DepositLookup::owned_by(Address vault, std::se
     const Result<void> done = co_await run(std::move(work));
     if (!done) co_return done.error();
     co_return owned;
+}
+
+Task<Result<void>> DepositLookup::obstacles_on(Node& node, const std::set<PublicKey>& keys, StakeObstacles& obstacles) {
+    const Result<Queue> queue = co_await fetch_queue(node);
+    if (!queue) co_return queue.error();
+    std::vector<PublicKey> list{keys.begin(), keys.end()};
+    const auto validators = co_await node.api->validators(std::move(list), clock_.steady() + kLookupTimeout);
+    if (!validators) co_return validators.error();
+    // A key's first deposit determines its credentials.
+    std::set<PublicKey> undecided = keys;
+    for (const beacon::Validator& validator : validators.value()) {
+        undecided.erase(validator.key);
+        if (const std::optional<StakeObstacle> obstacle = obstacle_of(validator)) obstacles.emplace(validator.key, *obstacle);
+    }
+    for (const beacon::KeyCredentials& deposit : *queue.value()) {
+        if (undecided.erase(deposit.key) > 0 && !is_compounding(deposit.withdrawal_credentials))
+            obstacles.emplace(deposit.key, StakeObstacle::kNotCompounding);
+    }
+    co_return success();
+}
+
+Task<Result<StakeObstacles>> DepositLookup::find_obstacles(std::set<PublicKey> keys) {
+    StakeObstacles obstacles;
+    NodePool::Work work = [&](std::size_t node, std::uint64_t /*head*/) {
+        return obstacles_on(*nodes_[node], keys, obstacles);
+    };
+    const Result<void> done = co_await run(std::move(work));
+    if (!done) co_return done.error();
+    co_return obstacles;
 }
 
 // A deposit creates a validator only if its signature is valid (consensus-specs, apply_pending_deposit).

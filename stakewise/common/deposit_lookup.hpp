@@ -10,6 +10,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "shared/base/result.hpp"
@@ -36,6 +37,12 @@ enum class KeyState {
 using KeyStates = std::map<PublicKey, KeyState>;
 [[nodiscard]] KeyState state_of(const KeyStates& states, const PublicKey& key);
 
+// Why a validator could not use more stake. It would be locked until a withdrawal, and could share in a slashing's penalty.
+enum class StakeObstacle : std::uint8_t { kSlashed, kExit, kNotCompounding, kFull };
+using StakeObstacles = std::map<PublicKey, StakeObstacle>;
+// Follows the key in a sentence.
+[[nodiscard]] std::string_view describe(StakeObstacle obstacle);
+
 struct BeaconAddress {
     net::HttpClient* client{nullptr};  // never null
     std::string url;
@@ -58,6 +65,8 @@ public:
     // Those of `keys` that withdraw to `vault`. If a key is not yet a validator, all of its pending deposits must name the
     // vault.
     Task<Result<std::set<PublicKey>>> owned_by(Address vault, std::set<PublicKey> keys);
+    // Those of `keys` that could not use more stake. Keys without a deposit are left out.
+    Task<Result<StakeObstacles>> find_obstacles(std::set<PublicKey> keys);
     // The index that the next new key will get. The first call verifies the signature of every queued first deposit.
     Task<Result<ValidatorIndex>> next_index();
 
@@ -87,6 +96,7 @@ private:
     Task<Result<Queue>> fetch_queue(Node& node);
     Task<Result<void>> find_on(Node& node, const std::set<PublicKey>& keys, KeyStates& states);
     Task<Result<void>> owned_on(Node& node, Address vault, const std::set<PublicKey>& keys, std::set<PublicKey>& owned);
+    Task<Result<void>> obstacles_on(Node& node, const std::set<PublicKey>& keys, StakeObstacles& obstacles);
     Task<std::size_t> count_new_validators(Queue queue, std::set<PublicKey> candidates);
     Task<Result<void>> next_index_on(Node& node, ValidatorIndex& next);
 };

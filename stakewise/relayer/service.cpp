@@ -325,15 +325,32 @@ Task<net::Reply> Service::sign_for_vault(std::string call, std::string text) {
         if (outside.value().contains(key))
             body.add_error({field, position}, to_hex(key) + " has no deposit that withdraws to the vault " + to_hex(vault));
     };
+    Result<stakewise::StakeObstacles> obstacles = stakewise::StakeObstacles{};
+    std::set<PublicKey> recipients{targets.begin(), targets.end()};
+    if (fund || consolidate) obstacles = co_await deps_.chain.beacon().find_obstacles(std::move(recipients));
+    if (!obstacles) co_return refusal(kUnavailable, obstacles.error().message);
+    const auto check_recipient = [&](const char* field, Json::ArrayIndex position) {
+        const auto found = obstacles.value().find(targets[position]);
+        if (found == obstacles.value().end()) return;
+        if (consolidate && keys[position] == targets[position]) {
+            // A switch to 0x02 moves no stake, and applies before the later requests.
+            if (found->second == stakewise::StakeObstacle::kNotCompounding) obstacles.value().erase(found);
+            return;
+        }
+        body.add_error({field, position},
+                       to_hex(found->first) + " " + std::string{describe(found->second)} + ", so it cannot use more stake");
+    };
     ValidatorBytes list;
     for (Json::ArrayIndex i = 0; i < keys.size(); ++i) {
         check_key(keys_field, i, keys[i]);
         if (fund) {
+            check_recipient(keys_field, i);
             if (amounts[i] < kFundingMin || amounts[i] > stakewise::kDepositMax)
                 body.add_error({"amounts", i}, "expected 1 to 2048 ETH");
             add_funding(list, keys[i], vault, amounts[i]);
         } else if (consolidate) {
             check_key("target_public_keys", i, targets[i]);
+            check_recipient("target_public_keys", i);
             add_consolidation(list, keys[i], targets[i]);
         } else {
             add_withdrawal(list, keys[i], amounts[i]);

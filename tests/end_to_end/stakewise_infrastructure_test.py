@@ -46,6 +46,28 @@ class Listeners(Case):
 
 
 class OlderValidators(Case):
+    def test_no_stake_moves_into_one_that_cannot_use_it(self):
+        source, target = random_key(), random_key()
+        self.world.queue_seconds = 0
+        self.world.deposit(source)
+        self.world.deposit(target)
+        self.start_relayer()
+
+        def consolidate(*sources):
+            return self.operator.ask("/consolidate", source_public_keys=sources, target_public_keys=[target] * len(sources))[0]
+
+        ordinary = {"validator": {"withdrawal_credentials": "0x01" + "00" * 11 + VAULT[2:]}}
+        for reason, state in (("is slashed", {"status": "active_slashed", "validator": {"exit_epoch": "900"}}),
+                              ("is exiting", {"status": "active_exiting", "validator": {"exit_epoch": "900"}}),
+                              ("has exited", {"status": "withdrawal_done", "validator": {"exit_epoch": "9"}}),
+                              ("already has 2,048 ETH", {"balance": str(2048 * ETHER)}), ("no compounding", ordinary)):
+            self.world.states[target] = state
+            status, response = self.operator.ask("/fund", public_keys=[target], amounts=[ETHER])
+            self.assertEqual((422, 422), (status, consolidate(source)), reason)
+            self.assertIn(reason, str(response))
+        self.assertEqual([200, 200, 422], [consolidate(target), consolidate(target, source), consolidate(source, target)])
+        self.assertEqual(200, self.operator.ask("/withdraw", public_keys=[target], amounts=[ETHER])[0])
+
     def test_served_if_they_withdraw_to_the_vault(self):
         older, foreign = random_key(), random_key()
         self.world.queue_seconds = 0

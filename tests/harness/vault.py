@@ -137,6 +137,7 @@ class VaultWorld:
         self._signatures: dict[str, str] = {}
         self._deposited: list[float] = []  # when
         self._credentials: dict[str, str] = {}
+        self.states: dict[str, dict[str, Any]] = {}  # by key: how its validator differs from an active one
         self.beacon_lag = 0  # slots; a lagging beacon node knows no deposit
         self.logs_until: int | None = None  # eth_getLogs fails for later blocks
         self.logs_lag = 0  # blocks that are silently missing at the end of each range
@@ -241,6 +242,9 @@ class VaultWorld:
                 key = mine[place - self._first] if place >= self._first else "0x" + place.to_bytes(48, "big").hex()
                 known.append({"index": str(place), "status": "active_ongoing",
                               "validator": {"pubkey": key, "withdrawal_credentials": self._credentials.get(key, "0x" + "00" * 32)}})
+                state = self.states.get(key, {})
+                known[-1] |= {name: state[name] for name in ("status", "balance") if name in state}
+                known[-1]["validator"] |= state.get("validator", {})
         return {"data": known}
 
     def file(self, name: str) -> bytes:
