@@ -153,7 +153,7 @@ std::string next_steps(const Wish& wish) {
            "  holdfast protection import FILE --cluster " +
            file + person + "\nCheck that all protectors are available:\n  holdfast protection status --cluster " + file +
            person + "\nStart the validator client:\n  holdfast-primary --cluster " + file + " --instance " + instance +
-           " --beacon-nodes URL,URL --keystores DIR --on-slashing halt-all\n";
+           " --beacon-nodes URL,URL --keystores DIR\n";
 }
 
 void tell(const Wish& wish) {

@@ -71,7 +71,6 @@ void add_run_defaults(const Layout& layout, OptionValues& primary) {
     primary.insert_or_assign("control-socket", OptionValue::text(layout.socket_of(kFirstInstance).string()));
     primary.emplace("earnings-days", number(kSetupEarningsDays));
     primary.emplace("start-timeout", number(kRunStartTimeout));
-    primary.emplace("on-slashing", OptionValue::text("halt-all"));
     primary.emplace("keystores", OptionValue::text(layout.keystores().string()));
     if (!primary.contains("keymanager-listen")) return;
     primary.emplace("ready-without-keys", OptionValue::enabled());

@@ -146,7 +146,7 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
     std::vector<std::string> stakewise_relayers;  // who gets what a vault registers this cluster's validators with; none
     std::string stakewise_relayer_ca;             // who signs their certificates; empty: whom the system trusts
     std::string stakewise_lock;                   // of the cluster; empty: beside the keys
-    validator::OnSlashing on_slashing{validator::OnSlashing::kHaltValidator};
+    validator::OnSlashing on_slashing{validator::OnSlashing::kHaltAll};
     std::string data_dir;      // for what a restart needs at once; empty: nothing is kept
     std::uint64_t history{0};  // days for which it is kept what the validators earned; 0: it isn't recorded
 

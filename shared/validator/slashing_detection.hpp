@@ -27,7 +27,7 @@ enum class OnSlashing {
 };
 
 struct SlashingOptions {
-    OnSlashing on_slashing{OnSlashing::kHaltValidator};
+    OnSlashing on_slashing{OnSlashing::kHaltAll};
     // Must outlive the detection. If null, a validator that is slashed when first seen always halts only itself.
     protection::RecordSource* records{nullptr};
     Duration retry{std::chrono::seconds{2}};

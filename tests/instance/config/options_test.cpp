@@ -279,7 +279,8 @@ TEST_F(OptionsTest, WhatKeepsKeysSafe) {
     EXPECT_FALSE(settings(good_with({"--doppelganger-detection", "off"})).doppelganger_detection);
     EXPECT_TRUE(settings(good()).watches_for_doppelgangers());
     EXPECT_FALSE(settings(good_with({"--distributed"})).watches_for_doppelgangers());
-    EXPECT_EQ(settings(good_with({"--on-slashing", "halt-all"})).on_slashing, validator::OnSlashing::kHaltAll);
+    EXPECT_EQ(settings(good_with({})).on_slashing, validator::OnSlashing::kHaltAll);
+    EXPECT_EQ(settings(good_with({"--on-slashing", "halt-validator"})).on_slashing, validator::OnSlashing::kHaltValidator);
     expect_one(problems(good_with({"--on-slashing", "nothing"})), {"on-slashing", "nothing"});
 }
 
