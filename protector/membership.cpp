@@ -303,7 +303,7 @@ std::string Membership::detail(const protection::ClusterId& cluster) const {
     if (has_lost_file()) {
         return lost_file_ +
                " was deleted or replaced, so nothing is approved. The records are lost when this protector stops: "
-               "run holdfast protection export first";
+               "run holdfast protection export --while-signing first";
     }
     if (const std::string other = twin(); stale() && !other.empty()) {
         return "another machine, " + other + ", also runs as protector " + node() +

@@ -166,7 +166,8 @@ Task<Result<RejoinPlan>> Rejoining::try_once() {
     std::string sentence = plan.error().message + (missing.empty() ? "" : " (" + missing + ")");
     if (round->stuck()) {
         sentence +=
-            "; no protector is available. If that persists, none can rejoin: run holdfast protection export, create new "
+            "; no protector is available. If that persists, none can rejoin: run holdfast protection export --while-signing, "
+            "create new "
             "databases on all protectors with --init, and import the exported data";
     }
     co_return failure(ErrorCode::kUnavailable, std::move(sentence));

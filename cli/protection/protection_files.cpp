@@ -45,6 +45,7 @@ struct ExportWish {
     std::string keys_file;
     bool allow_partial{false};
     bool overwrite{false};
+    bool while_signing{false};
 };
 
 // For a single protector whose configuration is on this machine; else empty.
@@ -89,6 +90,12 @@ int export_to(const ExportWish& wish, const std::string& file) {
     std::vector<PublicKey> exported;
     for (const RecordUnion::Entry& entry : merged.all()) exported.push_back(entry.key);
     const SigningInstances instances = find_signing_instances(wish.connection, exported);
+    if (!instances.halted && !exported.empty() && !wish.while_signing) {
+        print_error_text(describe(instances));
+        return fail(kProgram,
+                    "the keys are not halted, so the file would not cover what they sign later. Nothing was written. For a "
+                    "backup or a rescue, add --while-signing");
+    }
     if (file == "-") {
         warn_unless_halted(instances);
         if (code != kExitDone) print_error_text(table);
@@ -138,9 +145,11 @@ int run_protection_import(const Words& words) {
 int run_protection_export(const Words& words) {
     constexpr const char* kProgram = "holdfast protection export";
     ExportWish wish;
-    OptionSet set{kProgram, "export the protectors' records as an EIP-3076 file (- for standard output)",
-                  "Example:\n  holdfast protection export mine.json --cluster /etc/holdfast/cluster.toml --operator admin\n"
-                  "\nExit codes: 0 all protectors responded, 3 enough for a complete file did, 1 too few, 2 usage error.\n"};
+    OptionSet set{
+        kProgram, "export the protectors' records as an EIP-3076 file (- for standard output)",
+        "Example:\n  holdfast protection export mine.json --cluster /etc/holdfast/cluster.toml --operator admin\n"
+        "\nExit codes: 0 all protectors responded, 3 enough for a complete file did, 1 too few, or the keys are not halted,\n"
+        "2 usage error.\n"};
     wish.connection.declare(set);
     set.text({.name = "keys",
               .value = "FILE",
@@ -150,6 +159,11 @@ int run_protection_export(const Words& words) {
              wish.keys_file);
     set.toggle({.name = "allow-partial", .help = "write the file even if too few protectors respond", .in_file = false},
                wish.allow_partial);
+    set.toggle(
+        {.name = "while-signing",
+         .help = "also export keys that are not halted, as for a backup or a rescue; the file must not be used to move them",
+         .in_file = false},
+        wish.while_signing);
     set.toggle({.name = "overwrite", .help = "replace FILE if it exists", .in_file = false}, wish.overwrite);
     Words operands;
     const Form form{.program = kProgram, .operands = "one FILE", .operands_min = 1, .operands_max = 1};

@@ -77,7 +77,7 @@ std::string Standing::explain() const {
     return evidence_ +
            ": this is an old copy (a restored backup or snapshot, or a new directory under a known name); move the "
            "data directory away and start with --rejoin; if no other protector is available either, first run "
-           "holdfast protection export";
+           "holdfast protection export --while-signing";
 }
 
 bool SeenPositions::note(const std::string& node, Position position) {

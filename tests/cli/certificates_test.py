@@ -261,7 +261,7 @@ class Renewed(unittest.TestCase):
 
     def test_an_instance_is_no_operator(self):
         self.cluster.start().wait_voting()
-        said = self.cluster.protection("export", self.run_.path("out.json"), person="primary", code=1)
+        said = self.cluster.protection("export", "--while-signing", self.run_.path("out.json"), person="primary", code=1)
         self.assertIn("operator", said)
         self.assertFalse(os.path.exists(self.run_.path("out.json")))
 

@@ -74,7 +74,7 @@ class Import(KeysTest):
         self.assertIn("2 keys from Nimbus, 1 with its own settings; 1 more is disabled and skipped", output)
         self.assertFalse(os.path.exists(self.ours))
         self.assertIn("Imported 2 new keys into", self.import_(cluster, "--slashing-protection-file", history))
-        cluster.declare_complete().protection("export", self.path("out.json"))
+        cluster.declare_complete().protection("export", "--while-signing", self.path("out.json"))
         with open(self.path("out.json"), encoding="utf-8") as file:
             self.assertEqual(marks_of(file.read()), {key: (10, 20, 30) for key in self.keys})
         listed = json.loads(holdfast("keys", "list", "--keystores", self.ours, "--json"))

@@ -30,7 +30,7 @@ class MembersTest(RunTest):
         for each in self.cluster.status()["members"]:
             self.assertEqual((each["status"]["validators"], each["status"]["highest_target_epoch"]), ("1", "20"), each["member"])
         self.cluster.declare_complete()
-        self.assertEqual(marks_of(self.cluster.protection("export", "-")), {key(1): (10, 20, 30)})
+        self.assertEqual(marks_of(self.cluster.protection("export", "--while-signing", "-")), {key(1): (10, 20, 30)})
 
     def test_one_more(self):
         before = self.cluster.status()["members"][0]["status"]["cluster"]

@@ -26,7 +26,7 @@ class ProtectionTest(RunTest):
     def exported(self, cluster, *words, code=0):
         path = self.run_.path("out.json")
         cluster.declare_complete(code)
-        cluster.protection("export", path, "--overwrite", *words, code=code)
+        cluster.protection("export", "--while-signing", path, "--overwrite", *words, code=code)
         with open(path, encoding="utf-8") as file:
             return marks_of(file.read())
 
@@ -47,7 +47,7 @@ class Files(ProtectionTest):
         self.assertIn("--nothing-missing", cluster.protection("complete", key(1), code=2))
         self.assertIn("or --all", cluster.protection("complete", "--nothing-missing", code=2))
         self.assertIn("bounds ended: 1", cluster.protection("complete", key(1), "--nothing-missing"))
-        marks = marks_of(cluster.protection("export", "-"))
+        marks = marks_of(cluster.protection("export", "--while-signing", "-"))
         self.assertEqual(marks[key(1)], (10, 20, 30))
         source, target, slot = marks[key(2)]
         self.assertGreaterEqual(target, EPOCH)
@@ -135,9 +135,9 @@ class Files(ProtectionTest):
         self.assertEqual(self.exported(cluster, code=PARTLY), {key(1): (11, 20, 31), key(2): (1, 2, 3)})
         cluster.stop("p3", "p2")
         path = self.run_.path("few.json")
-        self.assertIn("at least 2 of 4", cluster.protection("export", path, code=1))
+        self.assertIn("at least 2 of 4", cluster.protection("export", "--while-signing", path, code=1))
         self.assertFalse(os.path.exists(path))
-        self.assertIn("may lack", cluster.protection("export", path, "--allow-partial", code=1))
+        self.assertIn("may lack", cluster.protection("export", "--while-signing", path, "--allow-partial", code=1))
         with open(path, encoding="utf-8") as file:
             self.assertEqual(marks_of(file.read()), {key(1): (10, 20, 30)})
 
@@ -151,16 +151,16 @@ class Files(ProtectionTest):
         with open(leaving, "a", encoding="utf-8") as file:
             file.write(f"{key(9)}\n")
         path = self.run_.path("none.json")
-        self.assertIn(f"including {key(9)}; nothing was written", cluster.protection("export", path, "--keys", leaving, code=1))
+        self.assertIn(f"including {key(9)}; nothing was written", cluster.protection("export", "--while-signing", path, "--keys", leaving, code=1))
         self.assertFalse(os.path.exists(path))
 
     def test_no_file_is_overwritten_unless_told_to(self):
         cluster = self.cluster(members=1, quorum=1, tls=False)
         path = self.file({}, "mine.json")
-        self.assertIn("--overwrite", cluster.protection("export", path, code=2))
+        self.assertIn("--overwrite", cluster.protection("export", "--while-signing", path, code=2))
         with open(path, encoding="utf-8") as file:
             self.assertEqual(file.read(), "{}")
-        self.assertEqual(marks_of(cluster.protection("export", "-")), {})
+        self.assertEqual(marks_of(cluster.protection("export", "--while-signing", "-")), {})
 
 
 class Status(ProtectionTest):
@@ -244,7 +244,7 @@ class Status(ProtectionTest):
         self.assertIn("this address belongs to protector 'p2'", cluster.protection("status", code=1))
         self.assertIn("this address belongs to protector 'p2'", cluster.protection("enrol", key(1), code=1))
         self.assertIn("this address belongs to protector 'p2'", cluster.protection("check", code=1))
-        self.assertIn("this address belongs to protector 'p2'", cluster.protection("export", self.run_.path("out.json"), code=1))
+        self.assertIn("this address belongs to protector 'p2'", cluster.protection("export", "--while-signing", self.run_.path("out.json"), code=1))
         self.assertFalse(os.path.exists(self.run_.path("out.json")))
 
     def test_another_cluster(self):

@@ -47,7 +47,7 @@ class ReplacingTest(RunTest):
         cluster.declare_complete()
 
     def exported(self, cluster):
-        cluster.protection("export", self.path("out.json"), "--overwrite")
+        cluster.protection("export", "--while-signing", self.path("out.json"), "--overwrite")
         with open(self.path("out.json"), encoding="utf-8") as file:
             return marks_of(file.read())
 

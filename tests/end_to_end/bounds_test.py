@@ -90,7 +90,7 @@ class SingleMachine(WithoutFinality):
 
     def test_an_import_of_keys_in_use_costs_nothing(self) -> None:
         self.wait_epoch(3)
-        self.protection("export", self.run_.path("export.json"))
+        self.protection("export", "--while-signing", self.run_.path("export.json"))
         self.protection("import", self.run_.path("export.json"))
         self.assert_all_attest(4)
 

@@ -65,7 +65,7 @@ class ReadinessTest(RigTest):
         self.chain.time.wait_slot(self.chain.time.first_slot(3) + 1)
         node, file = self.peers[3], self.run_.path("export.json")
         node.instance.process.stop()
-        self.holdfast("protection", "export", file, "--cluster", node.protectors.file)
+        self.holdfast("protection", "export", "--while-signing", file, "--cluster", node.protectors.file)
         self.chain.time.wait_slot(self.chain.time.first_slot(6))
         self.holdfast("protection", "import", file, "--cluster", node.protectors.file)
         node.instance.start()

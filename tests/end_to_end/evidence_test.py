@@ -110,7 +110,7 @@ class MigrationWithLodestar(RigTest):
         """The previous client stops in the last slot of epoch 2."""
         export = self.run_.path("export.json")
         self.chain.time.wait_slot(export_in, 0.4)
-        self.protection("export", export)
+        self.protection("export", "--while-signing", export)
         self.chain.time.wait_slot(23, 0.4)
         self.primary.kill()
         self.cluster = self.make_cluster("next").start()

@@ -227,6 +227,6 @@ class WithoutHistory(KeyLifeTest):
         self.assertEqual(self.state_after(6), (OTHERS, {"history_missing"}))
         history = self.run_.path("history.json")
         cluster = self.run_.path("other.toml")
-        self.holdfast("protection", "export", history, "--cluster", cluster)
+        self.holdfast("protection", "export", "--while-signing", history, "--cluster", cluster)
         self.protection("import", history)
         self.assertEqual(self.state_after(7), (OTHERS | {SUBJECT}, set()))

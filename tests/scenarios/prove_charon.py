@@ -103,7 +103,7 @@ class Move:
             process.stop()
         for number in (2, 3):
             export = self._run.path(f"export{number}.json")
-            holdfast("protection", "export", export, "--cluster", self._protectors[number].file)
+            holdfast("protection", "export", "--while-signing", export, "--cluster", self._protectors[number].file)
             self._protectors[number] = self._new_protector(f"new{number}")
             holdfast("protection", "import", export, "--cluster", self._protectors[number].file)
         for number, (folder, protectors) in enumerate(zip(folders, self._protectors, strict=True)):

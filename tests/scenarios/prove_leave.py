@@ -149,7 +149,7 @@ class Leaving(Proof):
         self._expect_no_programs(self._primary)
         self._reboot(self._primary)
         self._expect_no_programs(self._primary)
-        for command in (["status"], ["check"], ["protection", "export", "/srv/export.json"]):
+        for command in (["status"], ["check"], ["protection", "export", "--while-signing", "/srv/export.json"]):
             said = self._primary.call("holdfast", *command)[1]
             self._expect(on_duty in said, f"{command} does not name the secondary:\n{said}")
         said = self._type(self._primary, ["sudo apt purge holdfast-common"])

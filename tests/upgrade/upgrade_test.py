@@ -65,7 +65,7 @@ class Databases(unittest.TestCase):
     def test_old_records_are_enforced(self):
         self.start()
         file = os.path.join(os.path.dirname(self.file), "now.json")
-        holdfast("protection", "export", file, *self.connection)
+        holdfast("protection", "export", "--while-signing", file, *self.connection)
         with open(file, encoding="utf-8") as exported:
             self.assertEqual(json.load(exported)["data"], self.records)
         halted, other = self.records[0]["pubkey"], self.records[1]

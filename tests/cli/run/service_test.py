@@ -103,7 +103,7 @@ class Service(ServiceTest):
         self.assertEqual(len(json.loads(self.run_cli("keys", "list", "--json"))["keys"]), 16)
         self.assertIn("Name the validators to exit", self.run_cli("exit"))
         old = self.run_.path("old.json")
-        self.run_cli("protection", "export", old)
+        self.run_cli("protection", "export", "--while-signing", old)
         with open(old, encoding="utf-8") as file:
             exported = json.load(file)
         for entry in exported["data"]:
@@ -135,13 +135,13 @@ class Service(ServiceTest):
         self.assertIn("WRONG  the primary is not running\n       -> start `holdfast run` again with the same options", checked)
         self.assertEqual(checked.count("-> start `holdfast run` again"), 2, checked)
 
-        export = [program("holdfast"), "protection", "export", "-", "--wait", "0s", "--data-dir", self.data]
+        export = [program("holdfast"), "protection", "export", "--while-signing", "-", "--wait", "0s", "--data-dir", self.data]
         stopped = run_program(export, LONG)
         self.assertEqual((stopped.returncode, stopped.stdout), (1, ""))
         config = os.path.join(self.data, "etc", "holdfast", "protector.toml")
         self.assertIn("holdfast-protector --config " + config, stopped.stderr)
         protector = self.run_.start("protector-alone", [program("holdfast-protector"), "--config", config])
-        self.assertTrue(json.loads(self.run_cli("protection", "export", "-", "--wait", "100s"))["data"])
+        self.assertTrue(json.loads(self.run_cli("protection", "export", "--while-signing", "-", "--wait", "100s"))["data"])
         protector.signal(signal.SIGTERM)
         self.assertEqual(protector.wait(LONG), 0, protector.printed())
 

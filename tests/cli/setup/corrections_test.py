@@ -89,7 +89,7 @@ class Keys(SmallPair):
         self.assertIn("1 already present", self.keys("primary", "add", "--from", source, "--new-validators"))
         self.assertIn("missing.json", self.keys("primary", "add", "--from", source, "--slashing-protection-file", "missing.json", code=2))
         self.keys("primary", "add", "--from", source, "--slashing-protection-file", history)
-        self.cluster_command("primary", "export", self.run_.path("after.json"))
+        self.cluster_command("primary", "export", "--while-signing", self.run_.path("after.json"))
         exported = json.loads(pathlib.Path(self.run_.path("after.json")).read_text())["data"]
         self.assertEqual([block["slot"] for one in exported if one["pubkey"] == keys[0] for block in one["signed_blocks"]], [slot])
 

@@ -51,7 +51,7 @@ class LeavingTest(PairTest):
     def assert_all_say(self, name: str, sentence: str, export_code: int = 0) -> None:
         """Every command on a machine whose instance is stopped."""
         backup = ["keys", "backup", "--all", "--keystores", self.machines[name].settings("keystores"), "--to"]
-        export = ["protection", "export", "--wait", "0s", "--allow-partial"]
+        export = ["protection", "export", "--while-signing", "--wait", "0s", "--allow-partial"]
         said = {"status": self.on(name, "status", code=1).stderr,
                 "status --json": self.on(name, "status", "--json", code=1).stderr,
                 "check": self.machines[name].check(code=1),
@@ -79,8 +79,8 @@ class Pair(LeavingTest):
         self.machines["primary"].stop("primary")
         clock.sleep(10)
         self.assert_all_say("primary", "`secondary` is ON DUTY.*\n.*`primary` is stopped")
-        self.assertIn("data", json.loads(self.on("primary", "protection", "export", "-").stdout))
-        exported = json.loads(self.on("primary", "protection", "export", self.new_path(), "--json").stdout)
+        self.assertIn("data", json.loads(self.on("primary", "protection", "export", "--while-signing", "-").stdout))
+        exported = json.loads(self.on("primary", "protection", "export", "--while-signing", self.new_path(), "--json").stdout)
         self.assertEqual((exported["complete"], exported["validators"], exported["signing"]), (
             True, 4, {"halted": False, "on_duty": "secondary", "standby": [], "silent": ["primary"], "unknown": None}))
         self.assertIn("`secondary` is ON DUTY", self.on("witness", "protection", "instances", code=1).stdout)
@@ -102,8 +102,11 @@ class Pair(LeavingTest):
         first, second, *_ = self.pubkeys()
         self.assertIn(NONE_SIGNS, self.on("primary", "keys", "delete", first, "--to", self.new_path()).stdout)
         for keys, halted in (([first], True), ([first, second], False)):
-            done = self.on("primary", "protection", "export", "-", "--keys", self.key_file(*keys))
+            done = self.on("primary", "protection", "export", "--while-signing", "-", "--keys", self.key_file(*keys))
             self.assertEqual(done.stderr == "", halted, done.stderr)
+            file = self.new_path()
+            done = self.on("primary", "protection", "export", file, "--keys", self.key_file(*keys), code=0 if halted else 1)
+            self.assertEqual((pathlib.Path(file).exists(), "`primary` is ON DUTY" in done.stderr), (halted, not halted))
         self.assertRegex(self.on("witness", "protection", "instances", code=1).stdout, "`primary` is ON DUTY.*\n.*`secondary` is running")
         deleted = json.loads(self.on("primary", "keys", "delete", "--all", "--to", self.new_path(), "--json").stdout)
         self.assertTrue(deleted["signing"]["halted"])
@@ -203,7 +206,7 @@ class WithLongEpochs(LeavingTest):
     def test_a_stopped_installation_takes_another_clients_export(self) -> None:
         self.install_one()
         export = self.new_path()
-        self.on("primary", "protection", "export", export)
+        self.on("primary", "protection", "export", "--while-signing", export)
         self.machine.end()
         self.chain.time.wait_slot(self.chain.time.first_slot(self.next_epoch() + 2))
         self.machine.holdfast("setup", "--slashing-protection-file", export, timeout=3 * LONG)

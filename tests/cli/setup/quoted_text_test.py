@@ -29,7 +29,7 @@ class QuotedText(PairTest):
         cluster = ("--cluster", primary.settings("cluster.toml"))
         keys = ("--keystores", primary.settings("keystores"))
         odd = self.run_.path(ODD)
-        for words in (("keys", "backup", "--all", "--to", odd + "1", *keys, *cluster), ("protection", "export", odd + ".json", *cluster),
+        for words in (("keys", "backup", "--all", "--to", odd + "1", *keys, *cluster), ("protection", "export", "--while-signing", odd + ".json", *cluster),
                       ("protection", "import", odd + ".json", *cluster),
                       ("keys", "delete", self.pubkeys()[0], "--to", odd + "2", *keys, *cluster),
                       ("cluster", "create", "--dir", odd + "3", "--name", "a", "--chain", "hoodi", "--quorum", 1, "--member",

@@ -51,7 +51,7 @@ class OneMachine(PairTest):
         moved = self.start_again("keymanager")
         self.assertEqual(self.attested(self.next_epoch()), {1})
         history = self.run_.path("history.json")
-        self.cluster_command("primary", "export", history)
+        self.cluster_command("primary", "export", "--while-signing", history)
         self.keys("primary", "add", "--from", f"{moved}/keys", "--slashing-protection-file", history)
         self.assertEqual(set(self.recipients("primary")), {self.first, self.added})
 

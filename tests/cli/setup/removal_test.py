@@ -195,7 +195,7 @@ class PairRemovals(PairTest):
         self.assertEqual((advice[0], len(advice[0])), (advice[1], 1), refusals)
         self.holdfast("protection", "halt", *self.pubkeys(), *shlex.split(advice[0][0]))
         self.assertEqual(self.attested(self.next_epoch()), set())
-        self.holdfast("protection", "export", self.run_.path("export.json"), *shlex.split(advice[0][0]))
+        self.holdfast("protection", "export", "--while-signing", self.run_.path("export.json"), *shlex.split(advice[0][0]))
 
     def test_the_advice_stops_the_standby_of_the_first_growth_step(self) -> None:
         self.leave_during_growth(1)

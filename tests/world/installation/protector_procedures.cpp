@@ -114,7 +114,7 @@ Task<void> rebuild_cluster(Installation& installation) {
     for (Service& instance : installation.hosts.instances) instance.stop();
     for (Service& instance : installation.hosts.instances) co_await stop_and_wait(installation, instance);
     const std::string file = installation.new_path();
-    const std::string command = "protection export --allow-partial " + file + installation.cluster_option();
+    const std::string command = "protection export --while-signing --allow-partial " + file + installation.cluster_option();
     co_await installation.shell.run(operator_machine(world), command);
     for (const auto& member : installation.members)
         co_await stop_and_wait(installation, installation.hosts.protectors[member.first]);
