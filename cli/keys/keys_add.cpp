@@ -225,9 +225,9 @@ Result<int> add_keys(const AddOptions& options, const LocalInstance& instance) {
     CheckedHistory checked;
     const Problems problems = check_history(options, keys, checked);
     if (!problems.empty()) return complain(kAddProgram, problems);
-    try_record_key_origin(options.connection.cluster_file, options.from.keystores);
     const Layout layout{resolved_path(options.connection.cluster_file).parent_path().parent_path().parent_path()};
-    warn_of(find_other_clients(layout, load.value().loaded.keys, {options.from.keystores}));
+    HOLDFAST_TRY(refuse_beside(find_other_clients(layout, keys, {options.from.keystores})));
+    try_record_key_origin(options.connection.cluster_file, options.from.keystores);
     HOLDFAST_TRY(import_records_of(present, checked.history, options.connection));
     HOLDFAST_TRY(Addition addition,
                  send_keys(instance, load.value(), checked.history, options.connection.cluster.chain.genesis_validators_root));

@@ -161,7 +161,12 @@ public:
         if (!is_configured) {
             HOLDFAST_TRY(prepare_instance());
         }
-        warn_of(find_other_clients(layout_, plan_.instance));
+        const std::vector<OtherClient> others = find_other_clients(layout_, plan_.instance);
+        if (has_instance_data()) {
+            warn_of(others);
+        } else {
+            HOLDFAST_TRY(refuse_beside(others));
+        }
         HOLDFAST_TRY(wait_for_survivor(layout_, bundle_, plan_, services_, options_.wait));
         // The other instance may not have responded the first time.
         HOLDFAST_TRY(check_not_cancelled(layout_, bundle_, plan_, services_));

@@ -59,10 +59,12 @@ std::vector<OtherClient> find_other_clients(const Layout& layout, const std::vec
         for (const std::filesystem::path& folder : client->key_folders) {
             if (held.empty()) held = describe_held_keys(folder, ours, {});
         }
+        const auto has_keystores = [](const std::filesystem::path& folder) { return !search_keystores(folder).files.empty(); };
+        const bool has_other_keys = held.empty() && std::ranges::any_of(client->key_folders, has_keystores);
         for (const std::string& origin : origins) {
             if (held.empty() && client->validates) held = describe_held_keys(origin, ours, layout.keystores());
         }
-        if (!held.empty()) found.push_back(describe_other_client(unit, *client, held));
+        if (!held.empty()) found.emplace_back(describe_other_client(unit, *client, held)).has_other_keys = has_other_keys;
     }
     return found;
 }
@@ -84,6 +86,20 @@ std::vector<OtherClient> find_other_clients(const Layout& layout, const std::str
 
 void warn_of(const std::vector<OtherClient>& clients) {
     for (const OtherClient& client : clients) print_warning(client.warning + ": " + client.remedy);
+}
+
+Result<void> refuse_beside(const std::vector<OtherClient>& clients) {
+    if (std::ranges::all_of(clients, &OtherClient::has_other_keys)) {
+        warn_of(clients);
+        return success();
+    }
+    std::string text = "refusing to use these keys beside another validator client:\n";
+    for (const OtherClient& client : clients) {
+        if (!client.has_other_keys) text += "  " + client.warning + ": " + client.remedy + "\n";
+    }
+    return failure(ErrorCode::kRefused, text +
+                                            "Then run this command again. If a client has only other validators, disable "
+                                            "its unit until this command has finished");
 }
 
 }  // namespace holdfast::cli

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/layout.hpp"
+#include "shared/base/result.hpp"
 #include "shared/base/types.hpp"
 
 namespace holdfast::cli {
@@ -13,6 +14,7 @@ namespace holdfast::cli {
 struct OtherClient {
     std::string warning{};
     std::string remedy{};
+    bool has_other_keys{false};  // its own folders have keystores, and all of them name other keys
 };
 
 // Looks for `keys` in each client's own folders, and in `origins`, the folders that they were copied from.
@@ -23,5 +25,7 @@ struct OtherClient {
                                                           const std::string& origin = {});
 
 void warn_of(const std::vector<OtherClient>& clients);
+// Before keys first sign here. Fails unless each client demonstrably has other keys, and warns of those.
+[[nodiscard]] Result<void> refuse_beside(const std::vector<OtherClient>& clients);
 
 }  // namespace holdfast::cli

@@ -211,7 +211,7 @@ Result<SetupInputs> InputCollector::collect() {
     HOLDFAST_TRY(const duties::ValidatorRegistry registry, inputs_.registry());
     print_builder(registry);
     print_fee_recipients(registry);
-    warn_of(find_other_clients(layout_, inputs_.all_keys(), {inputs_.key_origin}));
+    HOLDFAST_TRY(refuse_beside(find_other_clients(layout_, inputs_.all_keys(), {inputs_.key_origin})));
     return std::move(inputs_);
 }
 

@@ -1,4 +1,4 @@
-"""Goal: `holdfast setup` and `check` warn of another validator client's enabled unit while a copy of the keys remains, and never
+"""Goal: `holdfast setup` refuses, and `check` warns of, another validator client's enabled unit while a copy of the keys remains, and never
 of a plain beacon node. Method: units in the forms that staking guides use, below each machine's root."""
 import re
 import shutil
@@ -87,13 +87,18 @@ class OtherClients(PairTest):
             write(Path(machine.root, name), text)
         for folder in ("keys", "nimbus/validators/one", "teku/validator/key-manager/local"):
             shutil.copytree(self.keystores, machine.path("srv", folder))
+        enable(machine, "first")
+        self.assertEqual(warned(machine.holdfast("setup", *self.inputs(), *machine.ports(), code=1)), {"first"})
+        self.assertFalse(Path(machine.settings("primary.toml")).exists())
+        Path(machine.root, "etc/systemd/system/default.target.wants/first.service").unlink()
+        machine.holdfast("setup", *self.inputs(), *machine.ports())
         for name, command in (CLIENTS | CLIENTS_WITH_KEYS | HARMLESS).items():
             enable(machine, name, command)
         enable(machine, "of-user", folder="home/staker/.config/systemd/user")
         enable(machine, "disabled").unlink()
         enable(machine, "masked", folder="lib/systemd/system")
         Path(machine.root, "etc/systemd/system/masked.service").symlink_to("/dev/null")
-        for output in (machine.holdfast("setup", *self.inputs(), *machine.ports()), machine.holdfast("setup"), machine.check()):
+        for output in (machine.holdfast("setup"), machine.check()):
             self.assertEqual(warned(output), {*CLIENTS, *CLIENTS_WITH_KEYS, "of-user"})
             self.assertIn("sudo systemctl disable --now lighthousevalidator.service", output)
             self.assertNotIn("disable --now teku.service", output)
@@ -103,15 +108,25 @@ class OtherClients(PairTest):
         shutil.rmtree(machine.path("srv"))
         self.assertEqual(warned(machine.check()), set())
 
+    def test_a_client_with_only_other_keys_permits_the_setup(self) -> None:
+        machine = self.make_machine()
+        shutil.copytree(self.set_aside(0), machine.path("srv", "other", "validators"))
+        enable(machine, "other", "/usr/bin/lighthouse vc --datadir /srv/other")
+        self.assertEqual(warned(machine.holdfast("setup", *self.inputs(), *machine.ports())), {"other"})
+
     def test_a_pair_knows_where_its_keys_came_from(self) -> None:
         key, source = self.pubkeys()[0], self.set_aside(0)
         self.install()
         machine = self.machines["secondary"]
-        enable(machine, "validator")
+        link = enable(machine, "validator")
         for output in (machine.holdfast(*self.install_words("secondary")), machine.check()):
             self.assertIn(self.keystores + " still holds 1 of", output)
         shutil.rmtree(self.keystores)
-        self.assertIn(source + " still holds 1 of", self.keys("secondary", "add", "--from", source, "--new-validators"))
+        add = ("secondary", "add", "--from", source, "--new-validators")
+        self.assertIn(source + " still holds 1 of", self.keys(*add, code=1))
+        link.unlink()
+        self.keys(*add)
+        enable(machine, "validator")
         self.assertIn(source + " still holds 1 of", machine.check(code=None))
         self.keys("secondary", "delete", key)
         self.assertEqual(warned(machine.check(code=None)), set())
