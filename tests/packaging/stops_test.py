@@ -65,10 +65,10 @@ class Table(unittest.TestCase):
                                .action = "Open http://a, or b.",}"""
         row = problems.read_defaults() | problems.read_rows(source, "ProblemRow")[0]
         self.assertEqual(["`a`", "NAME on MACHINE is down", "Open http://a, or b.", "none", "2 min", "`check`",
-                          "[HoldfastCheckBad](#holdfastcheckbad)"], problems.cells_of(problems.read_problem(row)))
+                          "[HoldfastCheckBad](#holdfastcheckbad)"], problems.cells_of(problems.read_problem(row, source)))
         for unreadable in ({"delay": "kLong"}, {"action": "kAdvice"}):
             with self.subTest(row=unreadable), self.assertRaises(GenerationError):
-                problems.read_problem(row | unreadable)
+                problems.read_problem(row | unreadable, source)
 
 
 @unittest.skipUnless(PROMTOOL, "promtool is missing: apt install prometheus")
