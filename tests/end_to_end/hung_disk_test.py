@@ -31,7 +31,12 @@ class HungDisk(RigTest):
         ]
         with mock.patch.dict(os.environ, self.disk.environment):
             self.primary = Primary(
-                self.run_, self.chain.nodes, self.keystores, self.cluster, options
+                self.run_,
+                self.chain.nodes,
+                self.keystores,
+                self.cluster,
+                options,
+                control=True,
             ).wait_ready()
 
     def problems(self) -> dict[str, dict[str, Any]]:

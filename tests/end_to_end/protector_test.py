@@ -67,7 +67,7 @@ class Databases(ProtectorTest):
         member.kill()
         status = member.restart().status()
         self.assertEqual((status["generation"], status["holder"], int(status["halted"])), ("7", "primary", 1))
-        self.assertRegex(self.attest(member, 100, generation=6), "refused.*generation")
+        self.assertRegex(self.attest(member, 100, generation=6), "refused.*another instance is on duty")
         self.assertRegex(self.attest(member, 100, generation=7, key=HALTED_KEY), "refused.*halted")
 
     def test_nothing_is_approved_while_the_database_is_moved_away(self):
