@@ -90,7 +90,7 @@ void add_duties(OptionSet& options, Settings& settings) {
                             "instance stopped following it"},
                    settings.chain_split_hold, {{"on", true}, {"off", false}});
     options.toggle({.name = "require-history",
-                    .help = "refuse to start if the slashing-protection data of an active validator is missing or outdated"},
+                    .help = "refuse to sign for an active validator whose slashing-protection data is missing or outdated"},
                    settings.require_history);
     options.toggle({.name = "new-validators",
                     .help = "with --require-history, declare that keys without slashing-protection data have never signed; "
