@@ -5,24 +5,20 @@
 #include <array>
 #include <atomic>
 #include <cerrno>
-#include <chrono>
 #include <climits>
 #include <csignal>
 #include <string>
 #include <system_error>
-#include <thread>
 
 #include "shared/base/log.hpp"
 #include "shared/base/log_queue.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/service_process.hpp"
 #include "shared/protection/restart_variable.hpp"
 
 namespace holdfast::protector {
 
 namespace {
-
-// As RestartSec in the systemd unit.
-constexpr std::chrono::seconds kSelfRestartPause{1};
 
 std::atomic<bool>& self_restart_cancelled() {
     static std::atomic<bool> cancelled{false};
@@ -36,7 +32,7 @@ void restart_if_unsupervised() {
     if (config.empty()) return;
     log_info("Restarting, because no service manager does");
     flush_log();
-    std::this_thread::sleep_for(kSelfRestartPause);
+    pause_before_restart();
     if (self_restart_cancelled()) return;
     std::string option = "--config";
     const std::array<char*, 4> argv{program_invocation_name, option.data(), config.data(), nullptr};

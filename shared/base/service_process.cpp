@@ -16,6 +16,8 @@ void begin_service() {
     poll_file_stamps();
 }
 
+void pause_before_restart() { std::this_thread::sleep_for(std::chrono::seconds{1}); }
+
 void limit_exit_time(Duration limit, int code) {
     if (process_log_queue() == nullptr) return;
     std::thread{[limit, code] {

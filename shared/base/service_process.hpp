@@ -10,5 +10,7 @@ void begin_service();
 // Ends the process with `code` if it still runs after `limit`, as when a thread waits for a hung disk. Its files must be
 // crash-safe. Does nothing before begin_service().
 void limit_exit_time(Duration limit, int code);
+// Blocks for as long as the systemd units wait before a restart.
+void pause_before_restart();
 
 }  // namespace holdfast

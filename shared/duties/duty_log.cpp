@@ -58,14 +58,11 @@ std::string describe_miss(const DutyOutcome& outcome, MissedReason reason) {
 
 }  // namespace
 
-void log_report(const SlotReport& report) {
-    if (report.only_decided) return log_debug("{}", describe(report));
+void log_attestations(const BasicReport& report, const std::string& message, ValidatorNames published, bool waiting) {
     DutyLine line = line_of_attempt(report, DutyKind::kAttestation);
-    if (!line.reason && report.attested < report.due) line.result = "waiting";
-    ValidatorNames validators = report.published;
-    for (const auto& [reason, missed] : report.missed) validators.add(missed.validators);
-    const bool complete = report.missed_count() + report.waiting == 0;
-    write_duty_line(complete ? LogLevel::kInfo : LogLevel::kWarn, describe(report), line, validators);
+    if (!line.reason && published.count() < report.due) line.result = "waiting";
+    for (const auto& [reason, missed] : report.missed) published.add(missed.validators);
+    write_duty_line(line.reason || waiting ? LogLevel::kWarn : LogLevel::kInfo, message, line, published);
 }
 
 void log_report(const DutyReport& report) {

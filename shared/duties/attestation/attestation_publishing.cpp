@@ -315,7 +315,11 @@ AttestationPublisher::Pending AttestationPublisher::pending_at(Slot slot) const 
 
 void AttestationPublisher::finish(const SlotReport& report) {
     if (report.due == 0) return;
-    log_report(report);
+    if (report.only_decided) {
+        log_debug("{}", describe(report));
+    } else {
+        log_attestations(report, describe(report), report.published, report.waiting > 0);
+    }
     if (observer_) observer_(report);
 }
 
