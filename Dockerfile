@@ -4,10 +4,15 @@
 
 # Any Debian 12 image whose apt works.
 ARG BASE=debian:12-slim
+# Any image with /bin/micromamba, which scripts/toolchain needs.
+ARG MICROMAMBA=mambaorg/micromamba:2
+
+FROM $MICROMAMBA AS micromamba
 
 FROM $BASE AS build
 RUN grep -qx VERSION_CODENAME=bookworm /etc/os-release || { echo "BASE must be an image of Debian 12" >&2; exit 1; }
-RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends git >/dev/null
+RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends ca-certificates git >/dev/null
+COPY --from=micromamba /bin/micromamba /usr/local/bin/
 WORKDIR /holdfast
 # .dockerignore admits only .git.
 COPY . .

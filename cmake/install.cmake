@@ -29,6 +29,11 @@ foreach(program holdfast holdfast-primary holdfast-secondary holdfast-dv-node ho
                         WORKING_DIRECTORY ${root} OUTPUT_FILE ${made}/${page} COMMAND_ERROR_IS_FATAL ANY)")
     install(FILES ${made}/${page} DESTINATION share/man/man${section})
 endforeach()
+if(HOLDFAST_PREBUILT)
+    install(FILES ${HOLDFAST_PREBUILT}/../lib/holdfast/libstdc++.so.6 DESTINATION lib/holdfast)
+else()
+    install(FILES ${CMAKE_BINARY_DIR}/lib/holdfast/libstdc++.so.6 DESTINATION lib/holdfast)
+endif()
 install(FILES ${root}/packaging/completion/_holdfast DESTINATION share/zsh/vendor-completions)
 
 # Installs a file with one string replaced. The replacement runs at install time, when CMAKE_INSTALL_PREFIX is known.

@@ -1,6 +1,6 @@
 # cmake -D OUT=version.cpp -D ROOT=dir -D VERSION=0.1.0 -P write_version.cmake: writes the definition of holdfast::version().
 # The file is rewritten only when its text changes, so a new commit recompiles nothing else.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 set(commit "")
 set(suffix "")

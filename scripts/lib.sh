@@ -1,16 +1,16 @@
 # Shared by the scripts in this directory: installs dependencies on Debian 12, Debian 13 or Ubuntu 24.04, and builds the
 # project.
-# Functions: install_packages, install_linters, install_mkdocs, install_promtool, install_chromium, install_axe, install_grafana_types,
-# install_specification, build PRESET [TARGET...]
+# Functions: install_packages, install_python_packages, install_linters, install_mkdocs, install_promtool, install_chromium,
+# install_axe, install_grafana_types, install_specification, build PRESET [TARGET...]
 HOLDFAST_ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 # Debian 12's default Boost is too old, but it also packages a newer one.
 if grep -qx 'VERSION_ID="12"' /etc/os-release; then HOLDFAST_BOOST=libboost1.81-dev; else HOLDFAST_BOOST=libboost-dev; fi
-# Warnings are errors only with Debian's compilers, which the tests use. Ubuntu's GCC 13 has other warnings and fortifies by default.
+# Warnings are errors only with Debian's libraries, which the tests use.
 if grep -qx 'ID=debian' /etc/os-release; then HOLDFAST_CMAKE_OPTIONS=(); else HOLDFAST_CMAKE_OPTIONS=(-DCMAKE_COMPILE_WARNING_AS_ERROR=OFF); fi
 # Packages for building and testing. docs/develop/dependencies.md explains each library.
 HOLDFAST_PACKAGES=(
-    g++ cmake ninja-build ccache mold pkg-config git ca-certificates python3 python3-pip python3-venv python3-yaml python3-jsonschema openssl sqlite3
+    libc6-dev binutils ninja-build ccache mold pkg-config git ca-certificates openssl sqlite3
     "$HOLDFAST_BOOST" libcurl4-openssl-dev libjsoncpp-dev libsecp256k1-dev libsimdjson-dev libsqlite3-dev libsystemd-dev libspdlog-dev libssl-dev
     libtomlplusplus-dev libcli11-dev prometheus-cpp-dev libsodium-dev libunistring-dev libyaml-dev zlib1g-dev
     libgtest-dev libgmock-dev libbenchmark-dev spin valgrind procps
@@ -18,11 +18,40 @@ HOLDFAST_PACKAGES=(
 
 die() { echo "$*" >&2; exit 1; }
 
-# Installs the packages for building and testing. Arguments name additional packages.
-install_packages() { install_missing "${HOLDFAST_PACKAGES[@]}" "$@"; }
+# Installs the toolchain, and the packages for building and testing. Arguments name additional packages.
+install_packages() { install_toolchain; install_missing "${HOLDFAST_PACKAGES[@]}" "$@"; }
 
-# A minimal Debian has no Python, which even the scripts' help needs.
-install_python() { command -v python3 >/dev/null || install_missing python3 >&2; }
+# is_at_least VERSION COMMAND...: whether the first version number that the command prints is VERSION or later.
+is_at_least() {
+    local printed
+    printed=$("${@:2}" 2>/dev/null) && [[ $printed =~ [0-9]+(\.[0-9]+)+ ]] && printf '%s\n' "$1" "${BASH_REMATCH[0]}" | sort -CV
+}
+
+# use_toolchain [PROCESSOR]: puts the tools of scripts/toolchain first in PATH.
+use_toolchain() {
+    local folder
+    folder=$("$HOLDFAST_ROOT/scripts/toolchain" "$@") || exit 1
+    export PATH=$folder:$PATH
+}
+
+# Python alone is enough for the scripts' help, and for programs that are already built.
+install_python() { is_at_least 3.14 python3 --version || use_toolchain; }
+
+install_toolchain() {
+    install_python
+    { is_at_least 16 c++ -dumpfullversion && is_at_least 4.4 cmake --version; } || use_toolchain
+}
+
+# Installs the libraries that the Python tests import into build/python.
+install_python_packages() {
+    local folder=$HOLDFAST_ROOT/build/python wanted
+    wanted=$(python3 --version && cat "$HOLDFAST_ROOT/tests/requirements.txt")
+    [ "$(cat "$folder/installed" 2>/dev/null)" != "$wanted" ] || return 0
+    rm -rf "$folder"
+    python3 -m pip install --quiet --disable-pip-version-check --root-user-action=ignore --target "$folder" \
+        --requirement "$HOLDFAST_ROOT/tests/requirements.txt"
+    echo "$wanted" >"$folder/installed"
+}
 
 # install_missing PACKAGE...: installs those that are missing with apt, and is silent if there are none.
 install_missing() {
@@ -34,7 +63,7 @@ install_missing() {
     local advice="build on Debian 12, Ubuntu 24.04 or later, or with the Dockerfile (docs/start/install.md)"
     command -v apt-get >/dev/null || die "this system has no apt: $advice"
     if grep -qE '^(UBUNTU|VERSION)_CODENAME=(focal|jammy|bullseye)$' /etc/os-release; then
-        die "this system's Boost and CMake are too old: $advice"
+        die "this system's Boost is too old: $advice"
     fi
     local become=()
     if [ "$(id -u)" != 0 ]; then
@@ -58,7 +87,7 @@ install_linters() {
     [ -x "$folder/bin/mypy" ] && return 0
     rm -rf "$folder"
     mkdir -p "$HOLDFAST_ROOT/build"
-    { python3 -m venv "$folder" && "$folder/bin/pip" install --quiet --disable-pip-version-check ruff==0.17.8 mypy==2.5.0; } \
+    { python3 -m venv "$folder" && "$folder/bin/pip" install --quiet --disable-pip-version-check ruff==0.17.9 mypy==2.5.0; } \
         >"$folder.log" 2>&1 || { rm -rf "$folder"; echo "cannot install ruff and mypy; see $folder.log"; }
 }
 
@@ -88,7 +117,7 @@ install_axe() {
     local folder=$HOLDFAST_ROOT/build/axe
     if [ -e "$folder/package/axe.min.js" ]; then return 0; fi
     mkdir -p "$folder"
-    (cd "$folder" && npm pack --silent axe-core@4.14.1 && tar -xzf axe-core-4.14.1.tgz && rm axe-core-4.14.1.tgz) >"$folder.log" 2>&1 \
+    (cd "$folder" && npm pack --silent axe-core@4.14.2 && tar -xzf axe-core-4.14.2.tgz && rm axe-core-4.14.2.tgz) >"$folder.log" 2>&1 \
         || echo "cannot download axe-core; see $folder.log"
 }
 
@@ -102,25 +131,16 @@ install_grafana_types() {
         || echo "cannot download Grafana's dashboard types; see $folder.log"
 }
 
-# create_newer_python FOLDER: a Python environment of version 3.12 to 3.14, from the system or else from conda-forge.
-create_newer_python() {
-    local python
-    for python in python3 python3.14 python3.13 python3.12; do
-        if $python -c 'import sys; sys.exit(not (3, 12) <= sys.version_info < (3, 15))' && $python -m venv "$1"; then return 0; fi
-        rm -rf "$1"
-    done
-    micromamba create --yes --quiet --prefix "$1" --override-channels --channel conda-forge python=3.12 pip
-}
-
 # Installs the executable consensus specification into build/specification. It imports ckzg, but does not require it.
+# It has no release for Python 3.15, which is why .python-version names 3.14.
 install_specification() {
     local folder=$HOLDFAST_ROOT/build/specification packages=(eth-consensus-specs==1.7.0b4 ckzg==2.1.8)
     if [ -x "$folder/bin/python" ] && grep -qsxF "${packages[*]}" "$folder/installed"; then return 0; fi
     rm -rf "$folder"
     mkdir -p "$HOLDFAST_ROOT/build"
-    { create_newer_python "$folder" && "$folder/bin/python" -m pip install --quiet --disable-pip-version-check "${packages[@]}" \
+    { python3.14 -m venv "$folder" && "$folder/bin/python" -m pip install --quiet --disable-pip-version-check "${packages[@]}" \
         && echo "${packages[*]}" >"$folder/installed"; } >"$folder.log" 2>&1 \
-        || echo "cannot install the consensus specification, which needs Python 3.12 to 3.14 or micromamba; see $folder.log"
+        || echo "cannot install the consensus specification, which needs Python 3.14; see $folder.log"
 }
 
 # Warns if even one compiler does not fit into memory. CMake limits the jobs, but its output goes to a log.

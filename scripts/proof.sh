@@ -42,8 +42,9 @@ build_older_release() {
         git -C "$HOLDFAST_ROOT" archive "$release" | tar -x -C "$sources.new"
         mv "$sources.new" "$sources"
     fi
-    install_packages >&2
-    (HOLDFAST_ROOT=$sources && build release "$@") >&2
+    # Releases up to 0.5.0 were built with the distribution's compiler.
+    install_packages g++ >&2
+    (HOLDFAST_ROOT=$sources && CC=/usr/bin/gcc CXX=/usr/bin/g++ build release "$@") >&2
     export HOLDFAST_OLDER_BIN=$sources/build/release/bin
 }
 

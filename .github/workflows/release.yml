@@ -25,7 +25,7 @@ jobs:
       run:
         shell: bash
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gh git
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates gh git
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0
@@ -33,6 +33,7 @@ jobs:
       - run: chown -R root:root .
       - name: Check that the tag matches the version
         run: grep -F "project(holdfast VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
+      - uses: mamba-org/setup-micromamba@v2
       - run: scripts/release
       - name: Replace the ~ in file names, which GitHub does not keep
         working-directory: build/dist

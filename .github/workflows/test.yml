@@ -19,10 +19,11 @@ jobs:
       options: --init --privileged
     steps:
       # Without git, the checkout would be an archive.
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git npm
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git npm
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0
           persist-credentials: false
       - run: chown -R root:root .
+      - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run

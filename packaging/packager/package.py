@@ -10,6 +10,8 @@ import email.utils
 import fcntl
 import glob
 import os
+import pathlib
+import platform
 import re
 import shlex
 import shutil
@@ -148,6 +150,11 @@ def cache_folder():
     return os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
 
 
+def toolchain_folder(processor: str = platform.machine()) -> pathlib.Path:
+    """The directory for PATH with the tools of scripts/toolchain. Everything that they need is in its parent."""
+    return pathlib.Path(run([os.path.join(ROOT, "scripts", "toolchain"), processor]).strip())
+
+
 def compile_here(work, log):
     """Runs dpkg-buildpackage in WORK/source."""
     cache = os.environ.get("CCACHE_DIR") or os.path.join(cache_folder(), "ccache")
@@ -161,18 +168,21 @@ def compile_in_tree(work, release, log):
     base = base_tree([*BUILD_TOOLS, *build_needs(os.path.join(work, "source"))], release)
     cache = os.path.join(cache_folder(), f"ccache-{release}")
     os.makedirs(cache, exist_ok=True)
+    tools = toolchain_folder()
+    toolchain = shlex.quote(str(tools.parent))
     with tempfile.TemporaryDirectory(prefix="holdfast-package-") as folder:
         upper, lower, tree = (os.path.join(folder, name) for name in ("upper", "work", "tree"))
         for path in (upper, lower, tree):
             os.mkdir(path)
         os.chmod(upper, 0o755)
-        settings = {"HOME": "/build", "LC_ALL": "C.UTF-8", "PATH": "/usr/sbin:/usr/bin", "CCACHE_DIR": "/ccache",
+        settings = {"HOME": "/build", "LC_ALL": "C.UTF-8", "PATH": f"{tools}:/usr/sbin:/usr/bin", "CCACHE_DIR": "/ccache",
                     "DEB_BUILD_OPTIONS": os.environ.get("DEB_BUILD_OPTIONS", ""),
                     # The limits of this cgroup are not visible in there.
                     "HOLDFAST_BUILD_JOBS": run([os.path.join(ROOT, "scripts", "build-jobs")]).strip()}
         steps = f"""
             mount -t overlay overlay -o lowerdir={base},upperdir={upper},workdir={lower} {tree}
-            mkdir {tree}/build {tree}/ccache
+            mkdir -p {tree}/build {tree}/ccache {tree}{toolchain}
+            mount --bind {toolchain} {tree}{toolchain}
             mount --bind {shlex.quote(work)} {tree}/build
             mount --bind {shlex.quote(cache)} {tree}/ccache
             mount -t proc proc {tree}/proc

@@ -41,7 +41,7 @@ check_host() {
     [ -f bin/holdfast ] || fail "bin/holdfast is missing: run the install.sh of an unpacked release tarball"
     [ ! -e /usr/bin/holdfast ] || fail "Holdfast is already installed in /usr/bin. Upgrade it with apt, or remove its packages first"
     version=$(bin/holdfast --version 2>&1) || fail "the programs do not run on this machine ($(uname -m)). They need the" \
-        "tarball of its architecture, glibc 2.35 or later and libstdc++ 12 or later, and a directory without noexec: $version"
+        "tarball of its architecture, glibc 2.35 or later, and a directory without noexec: $version"
 }
 
 copy_files() {

@@ -1,1 +1,1 @@
-holdfast_module(storage SOURCES sqlite.cpp LINKS base SQLite::SQLite3)
+holdfast_module(storage SOURCES sqlite.cpp LINKS base SQLite3::SQLite3)

@@ -1,4 +1,4 @@
-"""A minimal Debian root file system with git, sudo, an ordinary user and a clone of this checkout. Needs root."""
+"""A minimal Debian root file system with git, sudo, micromamba, an ordinary user and a clone of this checkout. Needs root."""
 import os
 import pathlib
 import shlex
@@ -30,9 +30,12 @@ class FreshRoot:
         self.tree = tree
         self._mounts = {"/dev": "/dev", "/sys": "/sys"}
         self._variables: list[str] = []
-        run(["cp", "-a", minimal_tree(["git", "sudo"], release), tree])
+        run(["cp", "-a", minimal_tree(["ca-certificates", "git", "sudo"], release), tree])
         for name in ("/etc/hosts", "/etc/resolv.conf"):
             shutil.copy(name, self._path(name))
+        if not (micromamba := shutil.which("micromamba")):
+            raise ProcessError("micromamba is not installed; the new system needs a copy of it to fetch the compiler")
+        shutil.copy(micromamba, self._path("/usr/local/bin"))
         run(["chroot", tree, "useradd", "--create-home", f"--uid={USER_ID}", "--shell=/bin/bash", USER])
         self._path(f"/etc/sudoers.d/{USER}").write_text(f"{USER} ALL=(ALL:ALL) NOPASSWD: ALL\n")
         # A local clone would share its files with this checkout, whose owner would change below.

@@ -8,6 +8,8 @@ import subprocess
 import sys
 import time
 
+from packager.release.libraries import RUNTIME
+
 from . import http_json
 from .cluster import ROOT, Chain, Instance, program
 from .debian import Machines, make_bridge
@@ -144,6 +146,7 @@ class UnitRig:
         """What a package would do."""
         for name in PROGRAMS:
             machine.copy(program(name), f"/usr/bin/{name}", 0o755)
+        machine.copy(os.path.join(os.path.dirname(program("holdfast")), RUNTIME), f"/usr/lib/holdfast/{RUNTIME.name}", 0o644)
         for unit in UNITS:
             machine.copy(os.path.join(PACKAGING, unit), f"/usr/lib/systemd/system/{unit}", 0o644)
         for folder in ("sysusers.d", "tmpfiles.d"):

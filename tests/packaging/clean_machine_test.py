@@ -59,7 +59,7 @@ class Jobs(WithDirectory):
     def test_ninja_gets_the_limit(self) -> None:
         (self.directory / "scripts").symlink_to(ROOT / "scripts")
         self.write("a.c", "")
-        self.write("CMakeLists.txt", "cmake_minimum_required(VERSION 3.25)\nproject(a C)\n"
+        self.write("CMakeLists.txt", "cmake_minimum_required(VERSION 4.4)\nproject(a C)\n"
                                      f'include("{ROOT}/cmake/options.cmake")\nadd_library(a OBJECT a.c)')
         subprocess.run(["cmake", "-G", "Ninja", "."], cwd=self.directory, env=os.environ | {"HOLDFAST_BUILD_JOBS": "3"},
                        capture_output=True, check=True)
@@ -69,7 +69,7 @@ class Jobs(WithDirectory):
 
 class Packages(WithDirectory):
     def test_the_package_script_installs_every_build_dependency(self) -> None:
-        for name, script in {"dpkg-query": "exit 1", "sudo": 'exec "$@"', "apt-get": 'echo "$@" >&2', "python3": "exit 0"}.items():
+        for name, script in {"dpkg-query": "exit 1", "sudo": 'exec "$@"', "apt-get": 'echo "$@" >&2', "python3": "echo 3.15.0"}.items():
             self.write(name, f"#!/bin/sh\n{script}").chmod(0o755)
         done = subprocess.run([ROOT / "scripts/package"], env={"PATH": f"{self.directory}:{os.environ['PATH']}"},
                               capture_output=True, text=True, check=True)

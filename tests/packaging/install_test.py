@@ -42,6 +42,13 @@ class Install(unittest.TestCase):
                 self.assertTrue((self.usr / "share/bash-completion/completions" / name).is_file())
                 self.assertEqual(1, len(list(self.usr.glob(f"share/man/man[18]/{name}.[18]"))))
 
+    def test_every_program_loads_the_installed_cxx_runtime(self):
+        for name in PROGRAMS:
+            with self.subTest(program=name):
+                loaded = subprocess.run(["ldd", self.usr / "bin" / name], capture_output=True, text=True, check=True).stdout
+                runtime = pathlib.Path(re.search(r"libstdc\+\+\.so\.6 => (\S+)", loaded)[1])
+                self.assertEqual(self.usr / "lib/holdfast/libstdc++.so.6", runtime.resolve())
+
     def test_the_cli_man_page_has_every_command(self):
         text = (self.usr / "share/man/man1/holdfast.1").read_text()
         for command in ("status", "setup", "setup grow", "cluster create", "protection import"):

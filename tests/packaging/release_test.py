@@ -31,7 +31,7 @@ class WithDirectory(unittest.TestCase):
 
 class Libraries(unittest.TestCase):
     def test_symbol_versions_are_compared_with_ubuntu_22_04(self):
-        provided = ["GLIBC_2.2.5", "GLIBC_2.4", "GLIBC_2.35", "GLIBCXX_3.4", "GLIBCXX_3.4.30", "CXXABI_1.3.13", "GCC_4.2.0"]
+        provided = ["GLIBC_2.2.5", "GLIBC_2.4", "GLIBC_2.35", "GCC_4.2.0"]
         missing = ["GLIBC_2.36", "GLIBCXX_3.4.31", "CXXABI_1.3.15", "GCC_13.0.0", "GLIBC_PRIVATE", "GLIBC_ABI_DT_RELR", "NEW_1"]
         self.assertEqual(missing, libraries.too_new(provided + missing))
 

@@ -1,5 +1,5 @@
 """Runs the commands of the committed README as written, as an ordinary user with sudo. Each block of commands gets a new
-minimal Debian that has only git and sudo added.
+minimal Debian that has only git, sudo and micromamba added.
 
 For `sudo holdfast setup`, that system boots the systemd which the packages depend on. The test answers the questions in a
 terminal, and a simulated chain must include an attestation of the one validator.
@@ -56,8 +56,8 @@ def arguments() -> argparse.Namespace:
 
 def score(machine: Machine) -> dict[str, Any]:
     """Empty until the simulator listens."""
-    code, text = machine.call("python3", "-c", "import sys, urllib.request as r; print(r.urlopen(sys.argv[1]).read().decode())",
-                              f"http://127.0.0.1:{ADMIN_PORT}/score")
+    script = f"import urllib.request as r; print(r.urlopen('http://127.0.0.1:{ADMIN_PORT}/score').read().decode())"
+    code, text = machine.call(*as_user(f'"$(scripts/toolchain)"/python3 -c "{script}"'))
     return {} if code else dict(json.loads(text))
 
 

@@ -10,7 +10,7 @@ from harness.processes import ROOT, ProcessError, end_with_parent
 from .expected import Report
 
 FOLDER = pathlib.Path(ROOT, "build", "specification")
-NOT_INSTALLED = ("eth-consensus-specs is not installed in build/specification: it needs Python 3.12 to 3.14 or micromamba, "
+NOT_INSTALLED = ("eth-consensus-specs is not installed in build/specification: it needs Python 3.14, "
                  "and `scripts/test specification` installs it")
 
 

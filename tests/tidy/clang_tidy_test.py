@@ -114,7 +114,7 @@ class ClangTidy(unittest.TestCase):
         left_out = [DISABLED_CHECKS, DISABLED_IN_TESTS] if all(source.endswith("_test.cpp") for source in sources) else [DISABLED_CHECKS]
         limit = ["prlimit", f"--cpu={cpu_seconds}"]
         done = subprocess.run([*BACKGROUND, *limit, PROGRAM, "--quiet", f"--config-file={ROOT / '.clang-tidy'}", "--header-filter=.*",
-                               f"--checks={','.join(left_out)}", str(self.united(sources)), "--", "-std=c++20", *self.flags],
+                               f"--checks={','.join(left_out)}", str(self.united(sources)), "--", "-std=c++23", *self.flags],
                               cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         self.assertNotEqual(-signal.SIGKILL, done.returncode,
                             f"the batch of {sources[0]} ran out of memory, or exceeded {cpu_seconds} s of processor time")

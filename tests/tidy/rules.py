@@ -67,7 +67,7 @@ BANNED = [
     # The temporary is destroyed before the first iteration, so the loop may silently do nothing.
     (r"\bfor \([^;]* : [^;{]*(?<!\.value\()\)\[[^\]]*\]\)", r"^$", "name the result of the call before looping over its element"),
 ]
-# GCC 12 compiles these wrongly: temporaries and conditions around a suspension.
+# Releases of GCC have compiled these wrongly: temporaries and conditions around a suspension.
 CO_AWAIT_IN_EXPRESSION = re.compile(r"!\s*co_await\b|\?[^;{}]*\bco_await\b")
 CONDITION = re.compile(r"\b(?:if|while|for)\s*\(")
 # A lambda can only be a coroutine if it names its type.
@@ -152,7 +152,7 @@ def coroutines(path, text):
     starts = [found.start() for found in CONDITION.finditer(code) if "co_await" in closed(code, found.end() - 1)]
     starts += [found.start() for found in CO_AWAIT_IN_EXPRESSION.finditer(code)]
     for line in sorted({code.count("\n", 0, start) + 1 for start in starts}):
-        yield line, "co_await in a condition, after ! or in ?: is compiled wrongly by GCC 12; name its result first"
+        yield line, "co_await in a condition, after ! or in ?: has been compiled wrongly by GCC; name its result first"
     for found in CAPTURING_TASK.finditer(code):
         if re.search(r"\bco_(await|return|yield)\b", closed(code, found.end() - 1)):
             line = code.count("\n", 0, found.start()) + 1

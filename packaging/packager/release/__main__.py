@@ -27,7 +27,7 @@ from .image import (
     holdfast_layer,
     write_image_files,
 )
-from .libraries import bundled_libraries, write_licenses
+from .libraries import RUNTIME, bundled_libraries, write_licenses
 from .programs import compile_programs, launcher, run_logged, stage
 from .sysroot import Sysroot, prepare_sysroot
 from .tarball import make_tarball
@@ -104,7 +104,7 @@ def arguments() -> argparse.Namespace:
     except ProcessError:
         parser.error(f"--commit: '{options.commit}' is not a commit of the git repository {ROOT}")
     if own_release() != SUITE or os.geteuid() != 0:
-        parser.error("run this as root on Debian 12, whose compiler and libraries a release is built with; "
+        parser.error("run this as root on Debian 12, whose libraries a release is built with; "
                      "on other systems, use the Dockerfile (docs/start/install.md)")
     return options
 
@@ -151,15 +151,16 @@ class Release:
         architecture, seconds = sysroot.architecture, self._commit.seconds
         print(f"{architecture.name}: packaging", flush=True)
         work = self._work / architecture.name
-        libraries = bundled_libraries([programs / name for name in PROGRAMS], sysroot)
-        version = run([*launcher(sysroot), programs / "holdfast", "--version"]).strip()
+        libraries = bundled_libraries([programs / name for name in (*PROGRAMS, RUNTIME)], sysroot)
+        version = run([*launcher(sysroot, programs), programs / "holdfast", "--version"]).strip()
         if not version.endswith("+" + self._commit.name[:7]):
             print(f"warning: the programs were not built from this commit ({version}); do not publish them", file=sys.stderr)
         staged = stage(self.source, self._commit.version, programs, sysroot, work)
         if "packages" in self._kinds:
             self._add_packages(staged, sysroot)
         # The packages keep the debug information in -dbgsym files; the tarball and the image have none.
-        run([f"{architecture.triplet}-strip", "--remove-section=.comment", *(staged / "usr/bin").iterdir()])
+        run([f"{architecture.triplet}-strip", "--remove-section=.comment", *(staged / "usr/bin").iterdir(),
+             staged / "usr/bin" / RUNTIME])
         listing = write_licenses(staged / "usr/share/doc/holdfast", libraries, sysroot, self.source)
         shutil.copy(self.source / "LICENSE", staged / "usr/share/doc/holdfast")
         if "tarball" in self._kinds:
@@ -236,7 +237,7 @@ def main() -> int:
     if options.check_options:
         for architecture in (ARCHITECTURES[name] for name in options.arch):
             if not architecture.is_native:
-                print("qemu-user-static", "g++-" + architecture.triplet.replace("_", "-"))
+                print("qemu-user-static", "binutils-" + architecture.triplet.replace("_", "-"))
         return 0
     if options.jobs:
         os.environ["HOLDFAST_BUILD_JOBS"] = str(options.jobs)

@@ -24,7 +24,7 @@ USER_ID = 10001
 MEDIA_TYPE = "application/vnd.oci.image."
 Json = dict[str, Any]
 
-STAGED_PATHS = ["usr/bin", "usr/share/doc/holdfast"]
+STAGED_PATHS = ["usr/bin", "usr/lib/holdfast", "usr/share/doc/holdfast"]
 # A new named volume inherits this directory's owner and mode. The sticky bit lets the container run under any user ID.
 DATA_DIRECTORY, DATA_MODE = "var/lib/holdfast", 0o1777
 ADD_USER = f"""
@@ -62,7 +62,7 @@ def compress(tar: pathlib.Path) -> Layer:
 
 
 def runtime_packages(libraries: Iterable[Library]) -> list[str]:
-    return sorted({"ca-certificates", "libstdc++6", *(library.package.name for library in libraries)})
+    return sorted({"ca-certificates", *(library.package.name for library in libraries)})
 
 
 def write_image_files(directory: pathlib.Path, stripped: pathlib.Path, libraries: Iterable[Library]) -> None:

@@ -9,10 +9,12 @@ from .. import ProcessError
 from ..apt_archives import run
 from .sysroot import Package, Sysroot
 
-# The host provides glibc, which loads its own name service modules, and the C++ runtime, because Debian 12's needs glibc 2.36.
-HOST_PACKAGES = {"libc6", "libstdc++6", "libgcc-s1"}
-# The newest symbol versions of Ubuntu 22.04: glibc 2.35 and the runtime of GCC 12.
-HOST_VERSIONS = {"GLIBC": (2, 35), "GLIBCXX": (3, 4, 30), "CXXABI": (1, 3, 13), "GCC": (12, 0, 0)}
+# The host provides glibc, which loads its own name service modules, and the libgcc that glibc loads.
+HOST_PACKAGES = {"libc6", "libgcc-s1"}
+# The newest symbol versions of Ubuntu 22.04.
+HOST_VERSIONS = {"GLIBC": (2, 35), "GCC": (12, 0, 0)}
+# The build puts the compiler's C++ runtime here, relative to the directory of the programs.
+RUNTIME = pathlib.Path("../lib/holdfast/libstdc++.so.6")
 # Debian packages whose code is compiled into the programs.
 HEADER_PACKAGES = ["libboost1.81-dev", "libcli11-dev"]
 BLST_VERSION = "0.3.16"
@@ -89,13 +91,13 @@ def too_new(versions: Iterable[str]) -> list[str]:
 
 
 def bundled_libraries(programs: Iterable[pathlib.Path], sysroot: Sysroot) -> list[Library]:
-    """All libraries that the programs load, except the host's. Fails if any of them needs a newer host."""
+    """Debian's libraries that the programs load, except the host's. Fails if any of them needs a newer host."""
     found: dict[str, Library] = {}
     pending = list(programs)
     while pending:
         user = pending.pop()
         for soname, versions in requirements(user).items():
-            if soname in found:
+            if soname in found or soname == RUNTIME.name:
                 continue
             file, package = sysroot.library(soname)
             if package.name not in HOST_PACKAGES:
@@ -124,15 +126,17 @@ def write_licenses(directory: pathlib.Path, libraries: Iterable[Library], sysroo
     for library in libraries:
         files.setdefault(library.package, []).append(library.soname)
     contents: Mapping[Package, list[str]] = files | {sysroot.package(name): ["compiled in"] for name in HEADER_PACKAGES}
-    rows = [f"| compiled in | blst | {BLST_VERSION} | Apache-2.0 | `blst.txt` |"]
+    shutil.copy(sysroot.root / "usr/share/doc/gcc-12-base/copyright", texts / "gcc.txt")
+    rows = [f"| compiled in | blst | {BLST_VERSION} | Apache-2.0 | `blst.txt` |",
+            f"| {RUNTIME.name} | GCC | 16 | GPL-3.0-or-later WITH GCC-exception-3.1 | `gcc.txt` |"]
     for package, names in contents.items():
         shutil.copy(sysroot.root / "usr/share/doc" / package.name / "copyright", texts / f"{package.name}.txt")
         rows.append(f"| {', '.join(names)} | {package.source} | {package.source_version} | {license_of(package)} "
                     f"| `{package.name}.txt` |")
     text = "\n".join([
         f"# Third-party libraries ({sysroot.architecture.name})", "",
-        "The shared libraries are unmodified files from Debian 12, and you may replace them with compatible builds.",
-        "On Debian 12, `apt-get source SOURCE=VERSION` downloads their source code. blst is not from Debian.", "",
+        "Except for blst and GCC's C++ runtime, the libraries are unmodified files from Debian 12. There,",
+        "`apt-get source SOURCE=VERSION` downloads their source code. You may replace a shared library with a compatible build.", "",
         "The licence texts are in `share/doc/holdfast/licenses` of the tarball and `/usr/share/doc/holdfast/licenses` of the image.",
         "References to `/usr/share/common-licenses` in them mean the subdirectory `common-licenses`.", "",
         "| file | source | version | licence | text |", "| --- | --- | --- | --- | --- |", *sorted(rows), ""])

@@ -7,6 +7,8 @@ from collections.abc import Mapping, Sequence
 
 from .. import ProcessError
 from ..apt_archives import run
+from ..package import toolchain_folder
+from .libraries import RUNTIME
 from .sysroot import Sysroot
 from .targets import PROGRAMS
 
@@ -23,13 +25,13 @@ def run_logged(argv: Sequence[object], log: pathlib.Path, directory: pathlib.Pat
         raise ProcessError("\n".join([f"{argv[0]} failed; the full log is {log}", *errors]))
 
 
-def toolchain(sysroot: Sysroot) -> str:
+def toolchain(sysroot: Sysroot, compilers: pathlib.Path) -> str:
     triplet = sysroot.architecture.triplet
     return f"""set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR {sysroot.architecture.processor})
 set(CMAKE_SYSROOT "{sysroot.root}")
-set(CMAKE_C_COMPILER {triplet}-gcc)
-set(CMAKE_CXX_COMPILER {triplet}-g++)
+set(CMAKE_C_COMPILER "{compilers}/{triplet}-gcc")
+set(CMAKE_CXX_COMPILER "{compilers}/{triplet}-g++")
 set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
 set(CMAKE_FIND_ROOT_PATH_MODE_PACKAGE ONLY)
 set(CMAKE_FIND_ROOT_PATH_MODE_LIBRARY ONLY)
@@ -46,18 +48,20 @@ def configure(source: pathlib.Path, sysroot: Sysroot, build: pathlib.Path) -> No
     blst = run([source / "scripts/fetch-blst"]).strip()
     debian = ["env", f"DEB_HOST_ARCH={sysroot.architecture.name}", "DEB_BUILD_MAINT_OPTIONS=hardening=+all", "dpkg-buildflags"]
     flags = {name: run([*debian, "--get", name], source).strip() for name in ("CPPFLAGS", "CFLAGS", "CXXFLAGS", "LDFLAGS")}
+    compilers = toolchain_folder(sysroot.architecture.processor)
     # No path of this machine may end up in the programs or their debug information.
-    paths = f"-ffile-prefix-map={build}=build -ffile-prefix-map={sysroot.root}= -ffile-prefix-map={blst}=blst"
-    settings = {"CMAKE_BUILD_TYPE": "Release", "HOLDFAST_UNITY": "ON", "MOLD": "OFF", "CMAKE_SKIP_RPATH": "ON",
+    paths = (f"-ffile-prefix-map={build}=build -ffile-prefix-map={sysroot.root}= -ffile-prefix-map={blst}=blst "
+             f"-ffile-prefix-map={compilers.parent}=toolchain")
+    settings = {"CMAKE_BUILD_TYPE": "Release", "HOLDFAST_UNITY": "ON", "MOLD": "OFF",
                 "BUILD_TESTING": "OFF", "HOLDFAST_BLST_DIR": blst, "CMAKE_EXE_LINKER_FLAGS": flags["LDFLAGS"],
                 "CMAKE_C_FLAGS": f"{flags['CFLAGS']} {flags['CPPFLAGS']} {paths}",
                 "CMAKE_ASM_FLAGS": f"{flags['CFLAGS']} {flags['CPPFLAGS']} {paths}",
                 "CMAKE_CXX_FLAGS": f"{flags['CXXFLAGS']} {flags['CPPFLAGS']} {paths}"}
     file = build / "toolchain.cmake"
     # CMake caches where it found each library, so another sysroot needs a fresh cache.
-    fresh = [] if file.exists() and file.read_text() == toolchain(sysroot) else ["--fresh"]
+    fresh = [] if file.exists() and file.read_text() == toolchain(sysroot, compilers) else ["--fresh"]
     if fresh:
-        file.write_text(toolchain(sysroot))
+        file.write_text(toolchain(sysroot, compilers))
     run_logged(["cmake", *fresh, "-S", source, "-B", build, "-G", "Ninja", "--toolchain", file,
                 *(f"-D{name}={value}" for name, value in settings.items())], build / "build.log", source, {})
 
@@ -70,19 +74,20 @@ def compile_programs(source: pathlib.Path, sysroot: Sysroot, build: pathlib.Path
     return build / "bin"
 
 
-def launcher(sysroot: Sysroot) -> list[str]:
-    """The command prefix that runs a program with the sysroot's libraries."""
+def launcher(sysroot: Sysroot, programs: pathlib.Path) -> list[str]:
+    """The command prefix that runs one of the programs with the sysroot's libraries."""
     architecture = sysroot.architecture
     if not architecture.is_native:
         return [f"qemu-{architecture.processor}-static", "-L", str(sysroot.root)]
     directories = [sysroot.root / prefix / architecture.triplet for prefix in ("lib", "usr/lib")]
-    return [str(next(directories[0].glob("ld-linux-*"))), "--library-path", ":".join(map(str, directories))]
+    return [str(next(directories[0].glob("ld-linux-*"))), "--library-path",
+            ":".join(map(str, [programs / RUNTIME.parent, *directories]))]
 
 
 def stage(source: pathlib.Path, version: str, programs: pathlib.Path, sysroot: Sysroot, work: pathlib.Path) -> pathlib.Path:
     """Returns a tree with everything under usr/. Generating the manual pages runs each program once."""
     build, staged = work / "install", work / "staged"
     run(["cmake", "-S", source / "packaging/prebuilt", "-B", build, "-G", "Ninja", f"-DPROGRAMS={programs}",
-         f"-DVERSION={version.partition('~')[0]}", "-DCMAKE_CROSSCOMPILING_EMULATOR=" + ";".join(launcher(sysroot))])
+         f"-DVERSION={version.partition('~')[0]}", "-DCMAKE_CROSSCOMPILING_EMULATOR=" + ";".join(launcher(sysroot, programs))])
     run(["env", f"DESTDIR={staged}", "cmake", "--install", build])
     return staged

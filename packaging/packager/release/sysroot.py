@@ -68,7 +68,7 @@ class Sysroot:
 
 
 def prepare_sysroot(architecture: Architecture, build_dependencies: Sequence[str]) -> Sysroot:
-    wanted = sorted({"libc6-dev", "libstdc++-12-dev", *(name for name in build_dependencies if name.endswith("-dev"))})
+    wanted = sorted({"libc6-dev", *(name for name in build_dependencies if name.endswith("-dev"))})
 
     def create(directory: pathlib.Path) -> None:
         print(f"{architecture.name}: downloading Debian's libraries", flush=True)

@@ -21,7 +21,6 @@ def make_tarball(archive: pathlib.Path, stripped: pathlib.Path, libraries: Itera
     tree = work / "tarball"
     shutil.copytree(stripped / "usr", tree, symlinks=True)
     private = tree / "lib/holdfast"
-    private.mkdir()
     for library in libraries:
         shutil.copy(library.file, private / library.soname)
     for name in PROGRAMS:

@@ -1,0 +1,7 @@
+# The supported distributions have an older C++ runtime than the compiler, so the programs carry theirs in ../lib/holdfast.
+# It is not linked statically, because Debian's C++ libraries must use the same copy.
+execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.so.6 OUTPUT_VARIABLE runtime OUTPUT_STRIP_TRAILING_WHITESPACE
+                COMMAND_ERROR_IS_FATAL ANY)
+configure_file(${runtime} ${CMAKE_BINARY_DIR}/lib/holdfast/libstdc++.so.6 COPYONLY NO_SOURCE_PERMISSIONS)
+# For the tests. holdfast_program() uses a relative path.
+set(CMAKE_BUILD_RPATH ${CMAKE_BINARY_DIR}/lib/holdfast)
