@@ -18,6 +18,8 @@ find_package(CLI11 REQUIRED)
 if(BUILD_TESTING)
     find_package(GTest REQUIRED)
 endif()
+# The interpreter that the scripts use, and install libraries for.
+set(Python3_FIND_UNVERSIONED_NAMES FIRST)
 find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter)
 if(HOLDFAST_BENCHMARKS)
     find_package(benchmark REQUIRED)

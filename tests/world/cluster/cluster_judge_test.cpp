@@ -75,7 +75,7 @@ TEST_F(ClusterJudgeTest, Source_MustBeConfirmedByThePeersOwnNodeBeforehand) {
     EXPECT_EQ(verdict(""), "");
     for (const Recording::Confirmation& other :
          {Recording::Confirmation{start_of(41), 1, 4}, {start_of(41), 2, 3}, {start_of(42), 2, 4}}) {
-        recording.confirmations = {other};
+        recording.confirmations.assign(1, other);
         EXPECT_EQ(verdict(""), "safe: unconfirmed source signed");
     }
 }
