@@ -254,7 +254,7 @@ groups:
         labels: {"severity": "critical"}
         annotations:
           summary: >-
-            {{ if eq $labels.code "keys_removed" "stalled" "workers_stalled" "no_keys" "signer_down" "fork_unsupported" "duties_unknown" }}Duties have stopped{{ else if eq $labels.code "signer_lacks_keys" "signer_refuses" "fewer_keys" }}Some duties are being lost{{ else }}Holdfast reports a problem{{ end }}:
+            {{ if eq $labels.code "keys_removed" "stalled" "workers_stalled" "no_keys" "signer_down" "fork_unsupported" "duties_unknown" }}Duties have stopped{{ else if eq $labels.code "signer_lacks_keys" "keys_missing" "history_missing" "signer_refuses" "fewer_keys" }}Some duties are being lost{{ else }}Holdfast reports a problem{{ end }}:
             {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}.
           description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
           runbook: "operate/alerts.md#holdfastcannotsign"
