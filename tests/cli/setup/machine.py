@@ -2,7 +2,7 @@
 import glob
 import json
 import os
-import select
+import pathlib
 import signal
 import tomllib
 
@@ -19,13 +19,11 @@ LONG = 600
 def has_exited(pid: int) -> bool:
     """A process that is exiting loses its command line before its sockets are closed, so pids() cannot tell."""
     try:
-        process = os.pidfd_open(pid)
-    except ProcessLookupError:
+        status = pathlib.Path(f"/proc/{pid}/status").read_text()
+    except (FileNotFoundError, ProcessLookupError):
         return True
-    try:
-        return bool(select.select([process], [], [], 0)[0])
-    finally:
-        os.close(process)
+    # The main thread can be a zombie while other threads still hold the sockets.
+    return "\nState:\tZ" in status and "\nThreads:\t1\n" in status
 
 
 class Machine:
