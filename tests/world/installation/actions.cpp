@@ -54,7 +54,7 @@ Task<void> declare(Installation& installation, ActionKind kind) {
 
 Task<void> export_and_import(Installation& installation, std::uint64_t slots) {
     const std::string file = installation.new_path();
-    co_await installation.protection("export --overwrite " + file);
+    co_await installation.protection("export --while-signing --overwrite " + file);
     co_await installation.shell.wait(start_of(slots));
     const OpenAct act{installation.world, Act::Kind::kImport, 0, keys_in(installation.plan.installed())};
     co_await installation.protection("import " + file);
