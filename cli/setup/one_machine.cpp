@@ -17,6 +17,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/text.hpp"
+#include "shared/duties/registry/key_states.hpp"
 
 namespace holdfast::cli {
 
@@ -111,6 +112,9 @@ Result<void> OneMachine::configure(const SetupInputs& inputs) {
     HOLDFAST_TRY(fill_protector(inputs.history));
     HOLDFAST_TRY(install_keys(layout_, inputs.keys));
     HOLDFAST_TRY(record_key_origin(layout_.settings(), inputs.key_origin));
+    // The operator has just chosen the keys, so those of an earlier installation are not missing.
+    std::error_code error;
+    fs::remove(layout_.data_of(kFirstInstance) / duties::kExpectedKeysFile, error);
     InstancePlan plan{kFirstInstance, inputs.beacon_nodes, inputs.fee_recipient};
     plan.more = inputs.instance_options();
     HOLDFAST_TRY(const OptionValues signers, install_option_files(layout_, inputs.signers.options(), {}));
