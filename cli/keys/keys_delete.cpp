@@ -118,7 +118,8 @@ Result<void> choose_named_keys(const Connection& connection, const Words& operan
                installation.registry.location(key) != duties::KeyLocation::kUnknown;
     });
     // The instance drops a remote key as soon as an earlier run has halted it.
-    const Halts halts = keys.empty() ? Halts{} : query_halts(connection, {.quorum_suffices = true});
+    const bool may_be_remote = !keys.empty() && std::ranges::contains(installation.unknown, kUnlistedSignerKeys);
+    const Halts halts = !may_be_remote ? Halts{} : query_halts(connection, {.quorum_suffices = true});
     for (const PublicKey& key : keys) {
         if (std::ranges::count(halts.records.covering(key), protection::HaltReason::kMoved, &protection::HaltRecord::reason) >
             0)
