@@ -13,6 +13,17 @@ namespace holdfast::healthcheck {
 
 namespace {
 
+// While the protectors' records leave our attestations to a previous instance or client, there is nothing to aggregate.
+void remove_aggregations_without_attestations(std::vector<MissedSum>& sums) {
+    using enum duties::MissedReason;
+    const auto left_out = std::ranges::find(sums, kNotAdoptable, &MissedSum::reason);
+    if (left_out == sums.end()) return;
+    std::erase_if(sums, [first = left_out->first, last = left_out->last](const MissedSum& sum) {
+        const bool is_empty = sum.reason == kNoVote || sum.reason == kNoAggregate;
+        return sum.duty == duties::DutyKind::kAggregation && is_empty && first <= sum.first && sum.last <= last;
+    });
+}
+
 class MissedDutyFinder {
 public:
     MissedDutyFinder(const StatusDocument& status, std::vector<Problem>& problems) : status_{status}, problems_{problems} {}
@@ -69,6 +80,7 @@ private:
     // Reports all misses of this epoch and the previous one as a single problem. The table of missed duties lists every reason.
     void add_missed_duties() {
         std::vector<MissedSum> sums = sum_missed_duties(status_, previous_epoch());
+        remove_aggregations_without_attestations(sums);
         // The table of missed duties has these. Halts and waits are problems of their own, the instance on duty reports its
         // misses, and the check `inclusion` tells a fault from the few messages that a healthy network leaves out.
         std::erase_if(sums, [](const MissedSum& sum) {

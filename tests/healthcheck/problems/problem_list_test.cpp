@@ -546,6 +546,8 @@ TEST(Problems, DutiesProbablyDoneByThePreviousInstanceAreNotReported) {
     StatusDocument status = some_status();
     status.slots[0].missed = {{duties::DutyKind::kAttestation, duties::MissedReason::kNotAdoptable, 2, ""}};
     EXPECT_THAT(find_problems(status), IsEmpty());
+    status.slots[0].missed.push_back({duties::DutyKind::kAggregation, duties::MissedReason::kNoVote, 2, ""});
+    EXPECT_THAT(find_problems(status), IsEmpty()) << "nor are the aggregates that depend on them";
 }
 
 TEST(Problems, TheAdviceFollowsTheMostFrequentReason) {
