@@ -83,9 +83,9 @@ Task<void> DutyRuntime::stop() {
     if (earnings_) co_await earnings_->stop();
 }
 
-HistoryCheckInput DutyRuntime::history_input(std::vector<PublicKey> keys) const {
+HistoryCheckInput DutyRuntime::history_input(std::vector<PublicKey> keys) {
     return {context_.settings, context_.registry, context_.clock, *context_.cluster_http,
-            *nodes_,           context_.files,    std::move(keys)};
+            *nodes_,           context_.files,    seen_signing_,  std::move(keys)};
 }
 
 Task<Result<void>> DutyRuntime::check_required_history(SteadyTime deadline) {

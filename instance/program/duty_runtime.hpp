@@ -42,6 +42,7 @@ private:
     std::unique_ptr<protection::HttpQuorumClient> quorum_;
     std::unique_ptr<Earnings> earnings_;
     std::unique_ptr<validator::Engine> engine_;
+    std::map<PublicKey, Epoch> seen_signing_;  // see HistoryCheckInput
     bool start_refused_{false};
     bool maybe_cloned_{false};
 
@@ -49,7 +50,7 @@ private:
     void add_observers(validator::EngineHooks& hooks);
     void add_sources(validator::EngineHooks& hooks);
     void add_earnings(validator::EngineHooks& hooks);
-    [[nodiscard]] HistoryCheckInput history_input(std::vector<PublicKey> keys) const;
+    [[nodiscard]] HistoryCheckInput history_input(std::vector<PublicKey> keys);
     Task<Result<void>> check_required_history(SteadyTime deadline);
     Task<void> await_history(KeysWithoutHistory stopped);
 };

@@ -271,7 +271,8 @@ Task<Result<void>> HistoryCheck::compare_with_chain(std::vector<UnrecordedEpochs
                     ", and no beacon node serves its blocks, so the slashing-protection data cannot be checked yet");
         }
         if (!found && epoch > newest_reported) continue;
-        if (!found && input_.repeated) co_return found.error();
+        if (!found && input_.repeated && back <= 2) co_return found.error();
+        if (!found && input_.repeated) break;
         if (!found) {
             log_warn(
                 "Cannot confirm that the slashing-protection data is complete: no beacon node reports who signed in epoch "
@@ -281,8 +282,15 @@ Task<Result<void>> HistoryCheck::compare_with_chain(std::vector<UnrecordedEpochs
             continue;
         }
         for (const UnrecordedEpochs& validator : validators) {
-            if (found.value().contains(validator.index)) stopped_.emplace(validator.key, signed_unrecorded(validator, epoch));
+            if (!found.value().contains(validator.index)) continue;
+            stopped_.emplace(validator.key, signed_unrecorded(validator, epoch));
+            input_.seen_signing.insert_or_assign(validator.key, epoch);
         }
+    }
+    for (const UnrecordedEpochs& validator : validators) {
+        const auto seen = input_.seen_signing.find(validator.key);
+        if (seen != input_.seen_signing.end() && seen->second >= validator.first)
+            stopped_.emplace(validator.key, signed_unrecorded(validator, seen->second));
     }
     co_return success();
 }

@@ -26,9 +26,11 @@ struct HistoryCheckInput {
     net::HttpClient& http;  // holds the instance's certificate
     beacon::BeaconNodes& nodes;
     StateFiles& files;
+    // The latest epoch in which any check saw each key sign without a record. It outlasts the beacon nodes' old states.
+    std::map<PublicKey, Epoch>& seen_signing;
     std::vector<PublicKey> keys;
     bool all_keys_known{true};  // false: a remote signer has not listed its keys
-    bool repeated{false};       // an earlier check has stopped these keys, so only a complete comparison releases them
+    bool repeated{false};       // an earlier check has stopped these keys, and the others sign
 };
 
 // With the evidence against each.
