@@ -72,8 +72,8 @@ class ClientMix(RigTest):
         entries = book.of(range(first, END_EPOCH * EPOCH))
         warnings = {line for instance in instances for line in re.findall(r"(?m)^\S+ \S+ (?:warning|error).*", instance.process.log())}
         expected = [*EXPECTED, *(IN_UPGRADES if upgrade_order else ()), *([WITH_GRANDINE] if "grandine" in clients else [])]
-        # The blocks that the doppelganger wait costs.
-        expected += [f"Slot {slot}: our block is not in the chain: suspended" for slot in range(first)]
+        # The blocks that the doppelganger wait costs. The standby names its own reason.
+        expected += [f"Slot {slot}: our block is not in the chain: (suspended|off_duty)" for slot in range(first)]
         if clients == ("teku",):
             expected.append(WITH_TEKU_ALONE)
             self.assertRegex("\n".join(warnings), WITH_TEKU_ALONE)

@@ -20,6 +20,7 @@ class SafetyTest(RigTest):
 class Slashed(SafetyTest):
     validators = 32
     victim = 5
+    primary_options = ("--on-slashing", "halt-validator")
 
     def halted(self):
         return [member.status()["halted"] for member in self.protectors]

@@ -148,12 +148,11 @@ TEST_F(ManagerTest, FailedDelete_KeepsTheKeyDisabledUntilItIsRepeated) {
     EXPECT_EQ(primary.remove(key_of(0)).statuses.front().outcome, "deleted");
 }
 
-TEST_F(ManagerTest, ConfiguredKey_IsNotDeleted) {
+TEST_F(ManagerTest, ConfiguredKey_IsDeletedLikeAnyOther) {
     primary.configure(key_of(3));
-    const Deletion deletion = primary.remove(key_of(3));
-    EXPECT_EQ(deletion.statuses.front().outcome, "error");
-    EXPECT_THAT(deletion.statuses.front().message, HasSubstr("holdfast keys delete"));
-    EXPECT_TRUE(primary.signs(key_of(3)));
+    ASSERT_TRUE(primary.signs(key_of(3)));
+    EXPECT_EQ(primary.remove(key_of(3)).statuses.front().outcome, "deleted");
+    EXPECT_FALSE(primary.signs(key_of(3)));
 }
 
 TEST_F(ManagerTest, RemoteKeys_AreImportedAndDeleted) {

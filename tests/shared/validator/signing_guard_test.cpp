@@ -110,12 +110,12 @@ TEST_F(SigningGuardTest, DoppelgangerWaitPermitsOnlyProposerPreferences) {
     EXPECT_EQ(sign_preferences(), keys());
 }
 
-TEST_F(SigningGuardTest, EvidenceOfASlashingStopsTheKey) {
+TEST_F(SigningGuardTest, EvidenceOfASlashingStopsAllKeysBeforeAnyHalt) {
     begin();
     beacon::NodeEventAt report{};
     report.event = beacon::SlashingEvent{{ValidatorIndex{kKeys - 1}}};
     safety->on_event(report);
-    expect_signers_of_every_message(all_but_last);
+    expect_signers_of_every_message({});
     EXPECT_FALSE(safety->halts().halted(last));
 }
 
