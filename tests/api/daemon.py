@@ -185,7 +185,7 @@ class Certificates:
     def __init__(self, folder):
         self.folder = folder
         self._openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2", "-subj",
-                      "/CN=test", "-keyout", self.path("ca.key"), "-out", self.path("ca.pem"))
+                      "/CN=test", "-addext", "keyUsage=keyCertSign", "-keyout", self.path("ca.key"), "-out", self.path("ca.pem"))
 
     def path(self, name):
         return os.path.join(self.folder, name)

@@ -93,7 +93,7 @@ class Units(unittest.TestCase):
 class Images(WithDirectory):
     def image(self, architecture):
         work = self.directory / architecture
-        for name in ("usr/bin", "usr/share/doc/holdfast"):
+        for name in ("usr/bin", "usr/lib/holdfast", "usr/share/doc/holdfast"):
             (work / name).mkdir(parents=True)
         (work / "usr/bin/holdfast").write_text(architecture)
         return image.Image(architecture, [image.holdfast_layer(work, image.NO_APT_SOURCES, 1000, work)])

@@ -151,7 +151,7 @@ class Release:
         architecture, seconds = sysroot.architecture, self._commit.seconds
         print(f"{architecture.name}: packaging", flush=True)
         work = self._work / architecture.name
-        libraries = bundled_libraries([programs / name for name in (*PROGRAMS, RUNTIME)], sysroot)
+        libraries = bundled_libraries([programs / RUNTIME, *(programs / name for name in PROGRAMS)], sysroot)
         version = run([*launcher(sysroot, programs), programs / "holdfast", "--version"]).strip()
         if not version.endswith("+" + self._commit.name[:7]):
             print(f"warning: the programs were not built from this commit ({version}); do not publish them", file=sys.stderr)
