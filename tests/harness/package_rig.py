@@ -124,7 +124,8 @@ class PackageRig:
     def start_chain(self, slot_ms, validators, options=()):
         """Starts the packaged simulator with the libraries of the machines' Debian release."""
         tree = self._chain_tree.tree
-        run(["dpkg-deb", "--extract", self.packages["holdfast-sim"], tree])
+        for name in ("holdfast-sim", "holdfast-common"):
+            run(["dpkg-deb", "--extract", self.packages[name], tree])
         folder = self.run.path("bin")
         os.makedirs(folder)
         with open(os.path.join(folder, "holdfast-sim"), "w") as file:

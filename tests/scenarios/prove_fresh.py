@@ -63,7 +63,8 @@ def score(machine: Machine) -> dict[str, Any]:
 
 def start_chain(machine: Machine) -> None:
     """The simulator is only unpacked, because the README does not install it. The build has installed its libraries."""
-    machine.must(*as_user("dpkg-deb --extract build/packages/*/holdfast-sim_*.deb ~/simulator"))
+    for name in ("sim", "common"):
+        machine.must(*as_user(f"dpkg-deb --extract build/packages/*/holdfast-{name}_*.deb ~/simulator"))
     machine.must("systemd-run", f"--uid={USER}", f"{HOME}/simulator/usr/bin/holdfast-sim", "--nodes=1", "--base-port=5052",
                  f"--admin-port={ADMIN_PORT}", "--slot-ms=4000", "--start-slot=80", "--keys=0:1", "--attest-rest=1:63",
                  f"--write-keystores={HOME}/validator_keys")
