@@ -16,6 +16,7 @@
 #include "shared/base/systemd.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/net/listener_limits.hpp"
+#include "shared/net/loopback_guard.hpp"
 #include "shared/protection/admin/link_probe.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/quorum_tally.hpp"
@@ -117,7 +118,9 @@ Result<void> Daemon::listen() {
     HOLDFAST_TRY(server_.listen(options_.listen.address, options_.listen.port));
     if (!options_.metrics_listen) return success();
     metrics_server_.emplace(loop_.executor(), clock_, net::small_body_options(),
-                            [this](net::ServerRequest request) { return answer_metrics(std::move(request)); });
+                            net::guard_loopback(*options_.metrics_listen, [this](net::ServerRequest request) {
+                                return answer_metrics(std::move(request));
+                            }));
     return metrics_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port);
 }
 

@@ -9,6 +9,7 @@
 #include "shared/base/systemd.hpp"
 #include "shared/base/text.hpp"
 #include "shared/net/listener_limits.hpp"
+#include "shared/net/loopback_guard.hpp"
 #include "shared/protection/quorum_tally.hpp"
 #include "shared/protection/reports/foreign_members.hpp"
 #include "signer/signer_page.hpp"
@@ -107,7 +108,9 @@ Result<void> Program::open_health() {
     add_metrics();
     if (!options_.metrics_listen) return success();
     health_server_.emplace(loop_.executor(), clock_, net::small_body_options(),
-                           [this](net::ServerRequest request) { return handle_health(std::move(request)); });
+                           net::guard_loopback(*options_.metrics_listen, [this](net::ServerRequest request) {
+                               return handle_health(std::move(request));
+                           }));
     HOLDFAST_TRY(health_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port));
     print_format("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());
     return success();

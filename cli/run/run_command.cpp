@@ -25,6 +25,7 @@
 #include "shared/net/endpoint.hpp"
 #include "shared/net/http_server.hpp"
 #include "shared/net/listener_limits.hpp"
+#include "shared/net/loopback_guard.hpp"
 #include "shared/protection/admin/own_files.hpp"
 
 namespace holdfast::cli {
@@ -64,8 +65,10 @@ private:
     Supervisor supervisor_{loop_.executor(), clock_, options_.layout, [this](int code) { end(code); }};
     std::string step_{"starting"};
     // Serves the primary's probes until the primary does.
-    net::HttpServer probes_{loop_.executor(), clock_, net::small_body_options(),
-                            [this](const net::ServerRequest& request) { return answer_probe(request.path); }};
+    net::HttpServer probes_{
+        loop_.executor(), clock_, net::small_body_options(),
+        net::guard_loopback(net::parse_endpoint(settings_.listen).value(),
+                            [this](const net::ServerRequest& request) { return answer_probe(request.path); })};
     bool primary_started_{false};
     std::optional<int> exit_code_;
     Notifier ended_;

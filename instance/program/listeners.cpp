@@ -5,6 +5,7 @@
 #include "shared/base/log.hpp"
 #include "shared/net/endpoint.hpp"
 #include "shared/net/listener_limits.hpp"
+#include "shared/net/loopback_guard.hpp"
 
 namespace holdfast::instance {
 
@@ -57,7 +58,7 @@ net::HttpServer& Listeners::add_polled(net::HttpServerOptions options, net::Http
 Result<void> Listeners::open_plain() {
     HOLDFAST_TRY(const net::Endpoint address, net::parse_endpoint(settings_.listen));
     const auto listener = healthcheck::Listener::kStatus;
-    return add_polled(sources_.router.server_options(listener), sources_.router.handler(listener))
+    return add_polled(sources_.router.server_options(listener), net::guard_loopback(address, sources_.router.handler(listener)))
         .listen(address.address, address.port);
 }
 
@@ -72,7 +73,9 @@ Result<void> Listeners::open_control() {
         options.peer_certificates = sources_.peer_certificates;
         options.on_refused = [this](const std::string& peer, const std::string& why) { on_refused(peer, why); };
     }
-    return add_polled(std::move(options), sources_.router.handler(listener)).listen(address.address, address.port);
+    net::HttpHandler handler = sources_.router.handler(listener);
+    if (!tls) handler = net::guard_loopback(address, std::move(handler));
+    return add_polled(std::move(options), std::move(handler)).listen(address.address, address.port);
 }
 
 // Whoever is refused comes again, perhaps twice a second.

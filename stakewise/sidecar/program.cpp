@@ -13,6 +13,7 @@
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/net/listener_limits.hpp"
+#include "shared/net/loopback_guard.hpp"
 #include "stakewise/sidecar/keys.hpp"
 
 namespace holdfast::sidecar {
@@ -128,7 +129,9 @@ Result<void> Program::open_health() {
     if (!options_.metrics_listen) return success();
     page_.emplace(clock_, [this] { return status_page(snapshot()); });
     health_server_.emplace(loop_.executor(), clock_, net::small_body_options(),
-                           [this](net::ServerRequest request) { return handle_health(std::move(request)); });
+                           net::guard_loopback(*options_.metrics_listen, [this](net::ServerRequest request) {
+                               return handle_health(std::move(request));
+                           }));
     HOLDFAST_TRY(health_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port));
     print_format("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());
     return success();

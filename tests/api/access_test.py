@@ -164,9 +164,17 @@ class Access(RunTest, Rig):
                             self.assertEqual(caller.send(method, target, origin="https://example.org")[0], 403)
                         if limit and (name in admitted or name == "status"):
                             self.check_body_limit(caller, method, target, SMALL if name == "status" else limit)
+            if name in ("status", "loopback"):
+                self.check_foreign_host(caller, "/status", "/v1/validators", "/metrics", "/")
             if instance.name == "primary":
                 accepted = "holdfast-has" in caller.send("GET", "/healthz", holdfast_tag="1")[1]
                 self.assertEqual(accepted, name in ("instance", "loopback", "loopback with token"), f"a poll report of {name}")
+
+    def check_foreign_host(self, caller: Caller, *paths: str) -> None:
+        for path in paths:
+            statuses = [caller.send("GET", path, host=host)[0] for host in ("rebound.example:7770", "localhost:8000", "[::1]")]
+            self.assertEqual(statuses, [403, 200, 200], path)
+        self.assertEqual(caller.send("GET", "/livez", host="upstream")[0], 200)
 
     def check_body_limit(self, caller: Caller, method: str, target: str, limit: int) -> None:
         self.assertEqual(caller.send(method, target, "", content_length=str(limit + 1))[0], 413)
@@ -193,6 +201,7 @@ class Access(RunTest, Rig):
         protector = cluster.members[0].launch(init=True, options=["--metrics-listen", f"127.0.0.1:{metrics_port}"]).ready()
         callers = self.tls_callers(protector.port) | {"metrics": Caller(metrics_port)}
         wait_until(lambda: callers["operator"].send("GET", "/v1/status")[0] == 200, TIMEOUT, "the database")
+        self.check_foreign_host(callers["metrics"], "/metrics")
         documented = re.findall(r"(?m)^  (/v1/\S+):$", pathlib.Path(ROOT, "docs/reference/protector-api.yaml").read_text())
         self.assertLessEqual(set(documented), {route.split()[1] for routes in PROTECTOR_ROUTES.values() for route in routes})
         for names, routes in PROTECTOR_ROUTES.items():
