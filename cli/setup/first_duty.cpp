@@ -86,6 +86,16 @@ InstanceProgress readiness_of(const InstanceStatus& status) {
     return {"not ready yet (" + (health.why_not_ready.empty() ? health.reason : health.why_not_ready) + ")"};
 }
 
+// Only the operator ends a halt, so waiting is useless once every active validator is halted or signs elsewhere.
+bool all_keys_are_halted(InstanceClient& client, const InstanceStatus& status) {
+    const Json::Value& validators = part(status.all, "validators");
+    if (healthcheck::find_failing(status.health.checks, health::Check::kHalts) == nullptr) return false;
+    if (number_in(validators, "active") > 0 || number_in(validators, "held_back") == 0) return false;
+    const Result<std::string> body = client.get("/validators?form=json&queues=skip", kStatusTimeout);
+    const Result<Json::Value> listed = body ? parse_object(body.value()) : body.error();
+    return listed && number_in(part(listed.value(), "not_signing"), "halted") >= number_in(validators, "held_back");
+}
+
 Result<void> follow_instance(const DutyWait& wait, InstanceProgress (*progress_of)(const InstanceStatus&)) {
     InstanceClient client{{wait.socket, "http://localhost", wait.socket, {}}};
     const SteadyTime give_up = client.clock().steady() + wait.limit;
@@ -95,6 +105,11 @@ Result<void> follow_instance(const DutyWait& wait, InstanceProgress (*progress_o
         const auto body = client.get("/status", kStatusTimeout);
         const auto status = body ? parse_status(body.value()) : Result<InstanceStatus>{body.error()};
         const InstanceProgress progress = status ? progress_of(status.value()) : InstanceProgress{"starting"};
+        if (status && !progress.done && all_keys_are_halted(client, status.value())) {
+            return failure(ErrorCode::kRefused, "nothing is signed, because " +
+                                                    check_detail(status.value(), health::Check::kHalts) +
+                                                    ".\nThe instance keeps running; `sudo holdfast status` shows what to do");
+        }
         if (progress.message != last_message) print_timestamped(client.clock(), progress.message);
         if (progress.done) return success();
         last_message = progress.message;

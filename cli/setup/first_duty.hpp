@@ -17,7 +17,7 @@ struct DutyWait {
 };
 
 // Waits until one of its attestations is included in a block, and prints which. Also succeeds, with a message, if none of its
-// validators is active yet.
+// validators is active yet. Both waits fail at once if all active validators are halted.
 [[nodiscard]] Result<void> wait_for_first_duty(const DutyWait& wait);
 // Waits until the instance is on duty, or could take over immediately with all keys.
 [[nodiscard]] Result<void> wait_until_ready(const DutyWait& wait);

@@ -157,8 +157,9 @@ class Grow(SetupTest):
         old.holdfast(*args, *old.ports())
         chain.time.wait_slot(chain.time.first_slot(2))
         setup = self.run_.start("setup", self.first.argv(*args, *self.first.ports()))
-        setup.wait_line("another client signs with", LONG)
-        setup.stop()
+        self.assertEqual(setup.wait(LONG), 1, setup.printed())
+        self.assertRegex(setup.printed(), r"nothing is signed, because (all|\d+) active validators are halted")
+        self.assertIn("another client signs with", setup.printed())
         health = f"http://127.0.0.1:{self.first.status_port}/healthz"
         wait_until(lambda: any(check["name"] == "doppelganger" and not check["ok"]
                                for check in json.loads(http_json.request("GET", health)[1])["checks"]), LONG, "the check to fail")
