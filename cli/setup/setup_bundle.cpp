@@ -143,7 +143,7 @@ std::string bundle_table(const fs::path& folder, const std::vector<SetupBundle>&
 }
 
 std::string copy_commands(const fs::path& folder, const std::vector<SetupBundle>& bundles, bool owned_by_root) {
-    std::string text = "The archives hold secrets. To copy them, run on this machine:\n";
+    std::string text = "The archives hold secrets. To move them, run on this machine:\n";
     // So that sudo and ssh do not ask for their passwords at the same time.
     if (owned_by_root) text += "  sudo -v\n";
     for (const SetupBundle& bundle : bundles) {
@@ -151,10 +151,11 @@ std::string copy_commands(const fs::path& folder, const std::vector<SetupBundle>
         const std::string path = shell_word((folder / file).string());
         if (owned_by_root) {
             text.append("  sudo cat ").append(path).append(" | ssh ").append(bundle.host);
-            text.append(" 'umask 077 && cat > ").append(file).append("'\n");
+            text.append(" 'umask 077 && cat > ").append(file).append("' && sudo rm ").append(path).append("\n");
         } else {
             text.append("  scp -p ").append(path).append(" ");
-            text.append(is_v6(bundle.host) ? "'[" + bundle.host + "]:'" : bundle.host + ":").append("\n");
+            text.append(is_v6(bundle.host) ? "'[" + bundle.host + "]:'" : bundle.host + ":");
+            text.append(" && rm ").append(path).append("\n");
         }
     }
     return text;

@@ -61,7 +61,7 @@ struct SetupBundle {
                                                         const SetupBundle& bundle);
 // A table of the archives, their hosts and the commands to run there, in the given order.
 [[nodiscard]] std::string bundle_table(const std::filesystem::path& folder, const std::vector<SetupBundle>& bundles);
-// Commands that copy each archive to its machine and keep it private there. `owned_by_root`: they read it with sudo.
+// Commands that move each archive to its machine and keep it private there. `owned_by_root`: they read it with sudo.
 [[nodiscard]] std::string copy_commands(const std::filesystem::path& folder, const std::vector<SetupBundle>& bundles,
                                         bool owned_by_root);
 

@@ -18,6 +18,7 @@
 #include "cli/setup/inputs/node_search.hpp"
 #include "cli/setup/inputs/node_threshold.hpp"
 #include "cli/setup/inputs/setup_differences.hpp"
+#include "cli/setup/installed_archive.hpp"
 #include "cli/setup/key_transfer.hpp"
 #include "cli/setup/links/control_port_listener.hpp"
 #include "cli/setup/links/link_reports.hpp"
@@ -161,21 +162,19 @@ public:
         if (!is_configured) {
             HOLDFAST_TRY(prepare_instance());
         }
-        const std::vector<OtherClient> others = find_other_clients(layout_, plan_.instance);
-        if (has_instance_data()) {
-            warn_of(others);
-        } else {
-            HOLDFAST_TRY(refuse_beside(others));
-        }
-        HOLDFAST_TRY(wait_for_survivor(layout_, bundle_, plan_, services_, options_.wait));
-        // The other instance may not have responded the first time.
-        HOLDFAST_TRY(check_not_cancelled(layout_, bundle_, plan_, services_));
-        HOLDFAST_TRY(services_.start(plan_.instance));
-        fs::remove(installation_marker(layout_), error);
-        print_format("The %s: %s\n", plan_.instance.c_str(), started(plan_.instance).c_str());
-        if (services_.starting() != StartMethod::kPrint) {
-            HOLDFAST_TRY(wait_for_instance());
-            HOLDFAST_TRY(wait_for_first_sync(layout_, bundle_, plan_, options_.wait));
+        HOLDFAST_TRY(start_instance());
+        return conclude();
+    }
+
+    // Repeats an installation that has deleted its archive: starts what does not run.
+    Result<void> run_without_archive() {
+        unchanged_ = is_complete();
+        was_installed_ = true;
+        HOLDFAST_TRY(begin_protector());
+        print_format("Protector %s: %s\n", plan_.protector.c_str(), started("protector").c_str());
+        if (!plan_.instance.empty()) {
+            report_links();
+            HOLDFAST_TRY(start_instance());
         }
         return conclude();
     }
@@ -211,7 +210,7 @@ private:
         const fs::path data = layout_.data_of(plan_.instance);
         return fs::exists(data, error) && !fs::is_empty(data, error);
     }
-    [[nodiscard]] fs::path started_mark() const { return layout_.settings() / "protector.initialized"; }
+    [[nodiscard]] fs::path started_mark() const { return layout_.settings() / kInitializedFile; }
     std::string started(const std::string& part) const {
         return services_.starting() == StartMethod::kPrint
                    ? "start it, now and at each boot, with " + services_.start_instruction(part)
@@ -234,6 +233,7 @@ private:
         }
         // The primary is installed first, when the secondary's beacon nodes are not known yet.
         if (plan_.instance == kSecondInstance) print_text(describe_deployment(layout_, plan_.instance));
+        delete_installed_archive(options_.archive);
         print_format("\n%s", next_steps(layout_, plan_.instance).c_str());
         print_result(!unchanged_);
         return success();
@@ -552,6 +552,24 @@ private:
                        "the primary at " + plan_.primary +
                            " has not switched yet; resume `holdfast setup grow` there, and run this again");
     }
+    Result<void> start_instance() {
+        const std::vector<OtherClient> others = find_other_clients(layout_, plan_.instance);
+        if (has_instance_data()) {
+            warn_of(others);
+        } else {
+            HOLDFAST_TRY(refuse_beside(others));
+        }
+        HOLDFAST_TRY(wait_for_survivor(layout_, bundle_, plan_, services_, options_.wait));
+        // The other instance may not have responded the first time.
+        HOLDFAST_TRY(check_not_cancelled(layout_, bundle_, plan_, services_));
+        HOLDFAST_TRY(services_.start(plan_.instance));
+        std::error_code ignored;
+        fs::remove(installation_marker(layout_), ignored);
+        print_format("The %s: %s\n", plan_.instance.c_str(), started(plan_.instance).c_str());
+        if (services_.starting() == StartMethod::kPrint) return success();
+        HOLDFAST_TRY(wait_for_instance());
+        return wait_for_first_sync(layout_, bundle_, plan_, options_.wait);
+    }
     Result<void> wait_for_instance() {
         const std::string socket = layout_.socket_of(plan_.instance).string();
         const DutyWait wait{socket, options_.wait, [this] { return services_.runs(plan_.instance); },
@@ -560,7 +578,8 @@ private:
     }
 };
 
-int install(const InstallOptions& options) {
+// `installed`: the plan of this machine, if the archive is gone.
+int install(const InstallOptions& options, const std::optional<MachinePlan>& installed) {
     const Layout layout = options.target.layout();
     if (const auto made = make_folder_at(layout.settings(), Access::kPublic); !made) {
         return fail(kInstallProgram, made.error().message);
@@ -572,6 +591,12 @@ int install(const InstallOptions& options) {
     fs::remove_all(unpacked, ignored);
     Problems differences;
     const auto run = [&]() -> Result<void> {
+        if (installed) {
+            print_line(options.archive + " does not exist, because an installed archive is deleted; checking the installation");
+            Installer installer{options, unpacked, *installed};
+            differences = installer.differences();
+            return differences.empty() ? installer.run_without_archive() : Result<void>{success()};
+        }
         HOLDFAST_TRY(const fs::path bundle, unpack_machine(options.archive, unpacked));
         HOLDFAST_TRY(MachinePlan plan, MachinePlan::read(bundle / "machine.toml"));
         Installer installer{options, bundle, std::move(plan)};
@@ -591,7 +616,7 @@ int run_setup_install(const Words& words) {
     OptionSet set{kInstallProgram, "install an archive created by `holdfast setup pair`, `grow` or `replace` on this machine",
                   "Example:\n  sudo holdfast setup install primary.tar.gz\n"
                   "\nAfter an interruption, run it again to resume. It overwrites nothing: options that differ from an "
-                  "existing\ninstallation are an error.\n"};
+                  "existing\ninstallation are an error. It deletes the archive when the installation has succeeded.\n"};
     options.declare(set);
     Words operands;
     const Form form{.program = kInstallProgram,
@@ -602,8 +627,11 @@ int run_setup_install(const Words& words) {
     if (const auto code = read_words(set, form, words, operands)) return *code;
     options.archive = operands.front();
     std::error_code error;
-    if (!fs::exists(options.archive, error)) return complain(kInstallProgram, {options.archive + " does not exist"});
-    return install(options);
+    if (fs::exists(options.archive, error)) return install(options, std::nullopt);
+    const std::optional<MachinePlan> installed = find_installed_plan(options.target.layout(), options.archive);
+    if (installed) return install(options, installed);
+    return complain(kInstallProgram, {options.archive + " does not exist. The `holdfast setup` command that created it can "
+                                                        "write it again"});
 }
 
 }  // namespace holdfast::cli

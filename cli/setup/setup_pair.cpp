@@ -247,7 +247,7 @@ Result<std::string> make_pair_archives(const SetupPairOptions& options, const Se
            bundle_table(folder, bundles) + "\n" + copy_commands(folder, bundles, ::geteuid() == 0) +
            "\nIn this order, on machines that have the package holdfast; holdfast-protector is enough where only a\n"
            "protector runs. The primary's command ends with its first attestation, the secondary's when it is ready.\n"
-           "Then delete the archives. Keep " +
+           "Keep " +
            cluster.path().string() + " in a safe place off these machines: it has the certificate authority.\n";
 }
 

@@ -156,6 +156,8 @@ class Proof:
             jobs = [(self._primary, making)]
             for _, host, command in LINE.findall(printed()):
                 machine = next(machine for machine in self._machines.values() if machine.address == host)
+                # The installation deletes its archive, and this scenario installs some of them again.
+                as_user(machine, f"mkdir -p kept && cp -p {command.split()[-1]} kept/")
                 jobs.append((machine, pool.submit(as_user, machine, f"sudo {command} {self._nodes}")))
                 if self._options.archives:
                     self._rig.wait(jobs[-1][1].done, SETUP_LIMIT, command)
@@ -198,7 +200,7 @@ class Proof:
         for folder in folders:
             shutil.rmtree(machine.path(folder))
         self._boot(machine)
-        said = self._meanwhile(lambda: as_user(machine, f"sudo holdfast setup install {name}.tar.gz {options}"))
+        said = self._meanwhile(lambda: as_user(machine, f"sudo holdfast setup install kept/{name}.tar.gz {options}"))
         self._expect("it needs 2 of the 2 other protectors" in said, f"the {name} did not rejoin:\n{said}")
         if machine is self._secondary:
             # docs/operate/recovery.md requires this after an installation from the first archive.

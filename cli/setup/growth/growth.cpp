@@ -656,7 +656,16 @@ Result<void> Growth::finish() const {
     for (const char* part : {"protector", "primary"}) {
         HOLDFAST_TRY(set_value_in(layout_.file_of(part), "cluster", toml_text(layout_.cluster_file().string())));
     }
+    // Each machine has its own copy by now.
+    HOLDFAST_TRY(delete_archives());
     return remove_own_files();
+}
+
+Result<void> Growth::delete_archives() const {
+    std::error_code error;
+    fs::remove_all(bundles_folder(), error);
+    if (error) return failure(ErrorCode::kIo, "cannot remove " + bundles_folder().string() + ": " + error.message());
+    return success();
 }
 
 Result<void> Growth::remove_own_files() const {

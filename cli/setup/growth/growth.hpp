@@ -75,6 +75,7 @@ public:
     // Writes its archives again, with the same certificates, and the present keys and options. Returns the instructions.
     [[nodiscard]] Result<std::string> restore_archives() const;
     [[nodiscard]] std::filesystem::path bundles_folder() const { return layout_.cluster_folder() / "archives"; }
+    [[nodiscard]] Result<void> delete_archives() const;
     // After begin(): fails if `plan` names machines other than those of the growth, in progress or complete.
     [[nodiscard]] Result<void> check_same_machines(const GrowthPlan& plan) const;
     // Whether this machine's protector has left the cluster of one.

@@ -136,6 +136,7 @@ int run_setup_grow(const Words& words) {
     }
     if (!problems.empty()) return complain(kGrowProgram, problems);
     if (growth.is_complete() && !growth.lacks_secondary() && !std::filesystem::exists(ssh_growth_marker(layout), error)) {
+        if (const Result<void> deleted = growth.delete_archives(); !deleted) return fail(kGrowProgram, deleted.error().message);
         print_text("This machine is already part of that pair.\n");
         print_result(false);
         return kExitDone;
@@ -156,12 +157,11 @@ int run_setup_grow(const Words& words) {
     const auto view = ProtectorClusterView::open(layout, layout.cluster_file(), kFirstMember);
     if (!view) return fail(kGrowProgram, view.error().message);
     print_format(
-        "\nDone: a pair, and %zu of %zu protectors must agree. %s\n"
+        "\nDone: a pair, and %zu of %zu protectors must agree.\n"
         "Delete all earlier snapshots and images of this machine: a restored one signs alone, and gets you slashed.\n"
         "Back up %s to a safe place: replacing a machine needs its certificate authority.\n\n%s",
-        view.value().cluster().quorum, view.value().cluster().members.size(),
-        options.ssh.enabled ? "The archives are deleted." : "Delete the archives on all machines.",
-        layout.cluster_folder().c_str(), next_steps(layout, kFirstInstance).c_str());
+        view.value().cluster().quorum, view.value().cluster().members.size(), layout.cluster_folder().c_str(),
+        next_steps(layout, kFirstInstance).c_str());
     print_result(true);
     return kExitDone;
 }

@@ -276,7 +276,7 @@ public:
         HOLDFAST_TRY(write_archive());
         return bundle_table(layout_.archives(), {bundle_}) + "\n" +
                copy_commands(layout_.archives(), {bundle_}, ::geteuid() == 0) + "\nThe new machine needs the address " +
-               bundle_.host + ", and the old one must never run again. Delete the archive afterwards.\n" + advice;
+               bundle_.host + ", and the old one must never run again.\n" + advice;
     }
 
 private:

@@ -11,6 +11,7 @@
 #include "cli/ask.hpp"
 #include "cli/certificates.hpp"
 #include "cli/setup/inputs/node_search.hpp"
+#include "cli/setup/installed_archive.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/machine/local_address.hpp"
 #include "cli/setup/machine/machine_files.hpp"
@@ -120,7 +121,7 @@ private:
             return failure(ErrorCode::kRefused, "it already has the protector " + installed + start_over);
         // Until it has joined, a protector takes the keys of the latest archive.
         std::error_code error;
-        if (fs::exists(layout_.database(), error) || fs::exists(layout_.settings() / "protector.initialized", error)) {
+        if (fs::exists(layout_.database(), error) || fs::exists(layout_.settings() / kInitializedFile, error)) {
             HOLDFAST_TRY(std::string certificate,
                          read_file((layout_.settings() / (installed + ".pem")).string(), kReceivedBytesMax));
             std::erase(certificate, '\n');

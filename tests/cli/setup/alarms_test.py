@@ -148,7 +148,7 @@ class Pair(AlarmTest, PairTest):
     def test_the_archives_of_the_instances_have_them(self) -> None:
         self.assertEqual(len(self.first.texts("test")), 1)
         for name in HOSTS:
-            with tarfile.open(self.run_.path(f"pair/{name}.tar.gz")) as archive:
+            with tarfile.open(self.restore_archive(name)) as archive:
                 content = b"".join(file.read() for member in archive if (file := archive.extractfile(member)))
             self.assertEqual(SECRET.encode() in content, name in BOTH, name)
         self.assert_both_notify(self.first)

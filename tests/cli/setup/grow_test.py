@@ -89,6 +89,7 @@ class Grow(SetupTest):
         compare(self, "sudo holdfast setup grow --address", growing.out(), self.first.root, without="witness")
         self.assertIn("ready to take over if the other instance fails", installs[0].printed())
 
+        self.assertFalse(os.path.exists(self.first.settings("cluster", "archives")))
         self.assert_all_included(begun)
         secondary = self.others["secondary"]
         self.assertRegex(secondary.read("secondary.toml"), 'graffiti = "ours"\nhistory = 400\nnotify = .*\non-slashing = "halt-all"\n')

@@ -31,13 +31,19 @@ class PairTest(SetupTest):
     def install(self, fee_recipient=FEE_RECIPIENT):
         self.machines = {name: self.make_machine(name) for name in HOSTS}
         self.made = self.holdfast(*self.pair_words("--fee-recipient", fee_recipient))
-        installs = []
+        installs, kept = [], self.make_directory("kept-archives")
         for name, machine in self.machines.items():
+            shutil.copy(self.run_.path(f"pair/{name}.tar.gz"), kept)
             installs.append(machine.begin(*self.install_words(name)))
             installs[-1].wait_line(r"^Protector p\d: started", LONG)
         for process in installs:
             self.assertEqual(process.wait(3 * LONG), 0, process.printed())
             self.assertTrue(process.out().endswith("Result: changed\n"), process.printed())
+        self.assertEqual(list(pathlib.Path(self.run_.path("pair")).glob("*.tar.gz")), [], "installed archives must be deleted")
+
+    def restore_archive(self, name):
+        """Brings back the archive that install() has used, as from a copy that the operator has kept. Returns its path."""
+        return shutil.copy(self.run_.path(f"kept-archives/{name}.tar.gz"), self.run_.path("pair"))
 
     def begin_epoch(self):
         epoch = self.next_epoch()

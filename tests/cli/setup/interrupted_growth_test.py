@@ -69,7 +69,10 @@ class Site:
             "--protector-port", self.ports[0], "--control-port", self.ports[1])
 
     def copy_archive(self, name: str) -> None:
-        shutil.copy(self.first.settings("cluster", "archives", name + ".tar.gz"), self.folder)
+        """A growth that has just finished has deleted its archives, and the machine then keeps its earlier copy."""
+        archive = self.first.settings("cluster", "archives", name + ".tar.gz")
+        if pathlib.Path(archive).exists() or not (self.folder / f"{name}.tar.gz").exists():
+            shutil.copy(archive, self.folder)
 
     def install(self, name: str) -> None:
         self.copy_archive(name)

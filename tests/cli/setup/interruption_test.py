@@ -157,6 +157,7 @@ class Machines(InterruptionTest):
     def install_a_replacement(self):
         self.machines["secondary"].end(signal.SIGKILL)
         machine = self.machines["secondary"] = Machine(self.run_, os.path.basename(self.new_path()))
+        shutil.copy(self.machines["primary"].settings("archives", "secondary.tar.gz"), self.run_.path("pair"))
 
         def done():
             self.assert_can_start(machine)

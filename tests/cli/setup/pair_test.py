@@ -2,6 +2,7 @@
 over when the primary is killed. Method: real processes on the simulated chain. Each machine is a folder and a loopback address."""
 import os
 import re
+import shutil
 import signal
 
 from harness import http_json
@@ -26,6 +27,7 @@ class Pair(SetupTest):
         lines = re.findall(r"(\S+)\.tar\.gz +(\S+) +sudo (holdfast setup install (\w+)\.tar\.gz)", made)
         self.assertEqual({name: host for _, host, _, name in lines}, HOSTS, made)
 
+        kept = shutil.copy(os.path.join(folder, "p4.tar.gz"), self.run_.folder)
         for path, _, _, name in lines:
             machine = self.machines[name]
             more = ["--status-port", machine.status_port] if name in ("primary", "secondary") else []
@@ -35,11 +37,12 @@ class Pair(SetupTest):
         self.assertRegex(output, "ready to take over if the other instance fails")
 
         with self.subTest("an archive on the wrong machine changes nothing there"):
+            shutil.copy(kept, folder)
             settings = sorted(os.listdir(self.machines["p3"].settings()))
             output = self.machines["p3"].holdfast("setup", "install", os.path.join(folder, "p4.tar.gz"), code=1)
             self.assertIn("this machine already has the protector p3", output)
             self.assertEqual(sorted(os.listdir(self.machines["p3"].settings())), settings)
-        with self.subTest("the right archive can be installed again"):
+        with self.subTest("the command can be repeated after it has deleted the archive"):
             self.machines["p3"].holdfast("setup", "install", os.path.join(folder, "p3.tar.gz"))
 
         secondary = self.machines["secondary"]

@@ -100,5 +100,6 @@ class Pair(PairTest):
         secondary.holdfast("set", "--fee-recipient", NEW)
         secondary.end()
         shutil.rmtree(secondary.settings())
+        self.restore_archive("secondary")
         self.assertIn("keymanager still apply", secondary.holdfast(*self.install_words("secondary")))
         self.assertEqual({address for name in BOTH for address in self.recipients(name).values()}, {NEW})

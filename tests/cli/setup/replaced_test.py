@@ -116,7 +116,7 @@ class Machines(PairTest):
         lost, survivor = self.machines[self.lost], self.machines[self.survivor]
         names = [PROTECTORS[self.lost], *({self.lost} & set(BOTH))]
         folder = self.run_.path("pair/cluster")
-        old_archive = shutil.copy(self.run_.path(f"pair/{self.lost}.tar.gz"), self.run_.path("old.tar.gz"))
+        old_archive = shutil.copy(self.restore_archive(self.lost), self.run_.path("old.tar.gz"))
         first = shutil.copytree(lost.settings(), self.run_.path("first"))
         newer = shutil.copytree(folder, self.run_.path("newer"))
         self.holdfast("cluster", "renew", "--dir", newer)

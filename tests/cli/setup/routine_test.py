@@ -33,7 +33,7 @@ class Recipe(PairTest):
         words = first.replace(" --chain hoodi", "").replace(" --password-file password.txt", "").split()[1:]
         for result in ("changed", "unchanged"):
             made = self.holdfast(*(ours.get(word, word) for word in words), "--dir", self.run_.path("pair"))
-            self.assertTrue(made.endswith(f"Result: {result}\n"), made)
+            self.assertTrue(made.endswith("Result: changed\n"), made)  # the installations delete these very archives
             for copy, install in zip(others[::2], others[1::2], strict=True):
                 host, archive = re.fullmatch(r"ssh (\S+) sudo holdfast setup install --yes (\S+)", install).groups()
                 self.assertEqual(copy, f"ssh {host} 'umask 077 && cat > {archive}' < holdfast-pair/{archive}")
@@ -151,6 +151,7 @@ class Mistakes(PairTest):
         for name, other in (("primary", "secondary"), ("secondary", "primary")):
             self.machines[name].end()
             new = self.machines[name] = Machine(self.run_, "new-" + name)
+            self.restore_archive(name)
             new.holdfast(*self.install_words(name), "--wait", "3m")
             wait_until(lambda name=name: "lacks the keys and settings" in self.instance(name, "status"), LONG, "the report")
             self.assertIn("holdfast keys pair", new.check(code=1))
@@ -207,6 +208,8 @@ class Settings(PairTest):
         self.assertIn("Fault tolerance: no single failure", self.made)
         self.assertEqual(self.made.count("attestations stop until you decide; three nodes"), 1)
         begun = self.begin_epoch()
+        for name in self.machines:
+            self.restore_archive(name)
         self.assertTrue(self.holdfast(*self.pair_words("--fee-recipient", FEE_RECIPIENT)).endswith("Result: unchanged\n"))
         self.assertIn("fee-recipient: not applied", self.holdfast(*self.pair_words("--fee-recipient", NEW), code=2))
         for name, machine in self.machines.items():

@@ -35,9 +35,10 @@ TEST(PairHosts, AWitnessReplacesBothProtectorMachines) {
 
 TEST(CopyCommands, ReadRootsArchivesWithSudo) {
     const std::vector<SetupBundle> bundles{{.host = "fd00::3", .is_witness = true}};
-    EXPECT_THAT(copy_commands("/a b", bundles, true),
-                HasSubstr("  sudo cat '/a b/witness.tar.gz' | ssh fd00::3 'umask 077 && cat > witness.tar.gz'\n"));
-    EXPECT_THAT(copy_commands("pair", bundles, false), HasSubstr("  scp -p pair/witness.tar.gz '[fd00::3]:'\n"));
+    EXPECT_THAT(copy_commands("/a b", bundles, true), HasSubstr("  sudo cat '/a b/witness.tar.gz' | ssh fd00::3 'umask 077 && "
+                                                                "cat > witness.tar.gz' && sudo rm '/a b/witness.tar.gz'\n"));
+    EXPECT_THAT(copy_commands("pair", bundles, false),
+                HasSubstr("  scp -p pair/witness.tar.gz '[fd00::3]:' && rm pair/witness.tar.gz\n"));
 }
 
 TEST(Addresses, FormatsIpv4Ipv6AndHostNames) {
