@@ -371,6 +371,12 @@ Result<duties::ProposerOptions> proposer_options_in(const OptionValues& options)
     HOLDFAST_TRY(read_option(options, "graffiti", signing::parse_graffiti, defaults.graffiti));
     HOLDFAST_TRY(read_option(options, "gas-limit", parse_decimal, defaults.gas_limit));
     HOLDFAST_TRY(read_option(options, "builder-boost-factor", parse_decimal, defaults.builder_boost_factor));
+    HOLDFAST_TRY(read_option(options, "gas-limit-source", signing::parse_gas_limit_source, defaults.gas_limit_source));
+    if (const std::vector<std::string> urls = option_list(options, "builder-urls"); !urls.empty()) {
+        Result<std::vector<signing::ExternalBuilder>> builders = signing::parse_builder_urls(urls);
+        if (!builders) return with_context("builder-urls", builders.error());
+        general.builders = std::move(builders).value();
+    }
     if (!options.empty()) defaults.builder = option_text(options, "builder") == "true";
     general.fee_recipient_file = option_text(options, "fee-recipient-file");
     return general;

@@ -35,22 +35,6 @@ Result<void> check_room(const std::filesystem::path& folder, std::size_t keys) {
     return failure(ErrorCode::kIo, "no space left for the keys in " + folder.string());
 }
 
-Result<void> write_history(const RecordUnion& history, const Root& genesis_validators_root,
-                           const std::filesystem::path& folder) {
-    if (history.all().empty()) return success();
-    const std::filesystem::path file = folder / kCopiedHistoryFile;
-    RecordUnion all;
-    std::error_code error;
-    if (std::filesystem::exists(file, error)) {
-        HOLDFAST_TRY(const std::string before, read_text_file(file.string(), protection::kInterchangeBytesMax));
-        auto entries = protection::parse_interchange(before, genesis_validators_root);
-        if (!entries) return with_context(file.string(), entries.error());
-        all.add(std::move(entries).value());
-    }
-    all.add(history.all());
-    return write_private_file(file.string(), protection::render_interchange(all.all(), genesis_validators_root) + "\n");
-}
-
 }  // namespace
 
 signing::KeyFolder choose_keys(const signing::KeyFolder& folder, const std::vector<PublicKey>& wanted, Problems& problems) {
@@ -111,9 +95,25 @@ Result<void> check_destination(const signing::KeystoreLoad& load, const std::fil
     return check_room(folder, load.loaded.keys.size() - copied.size());
 }
 
+Result<void> write_copied_history(const RecordUnion& history, const Root& genesis_validators_root,
+                                  const std::filesystem::path& folder) {
+    if (history.all().empty()) return success();
+    const std::filesystem::path file = folder / kCopiedHistoryFile;
+    RecordUnion all;
+    std::error_code error;
+    if (std::filesystem::exists(file, error)) {
+        HOLDFAST_TRY(const std::string before, read_text_file(file.string(), protection::kInterchangeBytesMax));
+        auto entries = protection::parse_interchange(before, genesis_validators_root);
+        if (!entries) return with_context(file.string(), entries.error());
+        all.add(std::move(entries).value());
+    }
+    all.add(history.all());
+    return write_private_file(file.string(), protection::render_interchange(all.all(), genesis_validators_root) + "\n");
+}
+
 Result<void> write_copies(const signing::KeystoreLoad& load, const RecordUnion& history, const Root& genesis_validators_root,
                           const std::filesystem::path& folder) {
-    HOLDFAST_TRY(write_history(history, genesis_validators_root, folder));
+    HOLDFAST_TRY(write_copied_history(history, genesis_validators_root, folder));
     HOLDFAST_TRY(write_keys(load, folder.string()));
     HOLDFAST_TRY(signing::KeyFolder copies, copies_in(folder, load.loaded.keys));
     HOLDFAST_TRY(const signing::KeystoreLoad opened, open_copies(copies));

@@ -34,8 +34,10 @@ inline constexpr const char* kWriteTestFile = ".write-test";
 // The keystores that `folder` has of `keys`, also disabled ones.
 [[nodiscard]] Result<signing::KeyFolder> copies_in(const std::filesystem::path& folder, const std::vector<PublicKey>& keys);
 
-// Writes the EIP-3076 file, then the settings, passwords and keystores, and decrypts each copy. An existing EIP-3076 file is
-// merged, keeping the higher records.
+// An existing EIP-3076 file is merged, keeping the higher records.
+[[nodiscard]] Result<void> write_copied_history(const RecordUnion& history, const Root& genesis_validators_root,
+                                                const std::filesystem::path& folder);
+// Writes the EIP-3076 file, then the settings, passwords and keystores, and decrypts each copy.
 [[nodiscard]] Result<void> write_copies(const signing::KeystoreLoad& load, const RecordUnion& history,
                                         const Root& genesis_validators_root, const std::filesystem::path& folder);
 

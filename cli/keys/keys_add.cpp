@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "cli/keys/backup_defaults.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/keys/key_origins.hpp"
 #include "cli/keys/key_source.hpp"
@@ -213,6 +214,7 @@ Result<int> add_keys(const AddOptions& options, const LocalInstance& instance) {
     Result<signing::KeystoreLoad> load = open_keys(folder.value(), prompter);
     if (!load) return fail(kAddProgram, load.error().message + "\nnothing was changed");
     if (options.fee_recipient) use_fee_recipient(*options.fee_recipient, load.value());
+    HOLDFAST_TRY(apply_backup_defaults(options.from.keystores, target, load.value()));
     const std::string followed = drop_followed_addresses(target, load.value());
     if (const auto checked = check_addresses(options, folder.value(), load.value()); !checked)
         return complain(kAddProgram, {checked.error().message});

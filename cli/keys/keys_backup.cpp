@@ -3,6 +3,8 @@
 #include <filesystem>
 
 #include "cli/keys.hpp"
+#include "cli/keys/backup_defaults.hpp"
+#include "cli/keys/backup_keystores.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/keys/key_copies.hpp"
 #include "cli/keys/key_source.hpp"
@@ -27,6 +29,7 @@ struct BackupOptions {
     KeyChoice from{};
     std::string data_dir;
     std::string to;
+    std::string new_password_file;
     bool all{false};
     bool without_history{false};
 };
@@ -54,7 +57,14 @@ signing::SettingsTexts take_default_files(const signing::KeyFolder& folder, std:
     return files;
 }
 
-Result<std::size_t> back_up(const BackupOptions& options, signing::KeyFolder chosen, const signing::SettingsTexts& defaults) {
+std::string render_defaults(const duties::ValidatorRegistry& registry) {
+    if (!registry.options().fee_recipient_file.empty())
+        warn_not_included({"the option fee-recipient-file; its current address becomes the backup's default fee recipient"});
+    return "# The instance's default settings when this backup was made.\n" + render_options(default_options_of(registry));
+}
+
+Result<std::size_t> back_up(const BackupOptions& options, signing::KeyFolder chosen, const signing::SettingsTexts& defaults,
+                            const signing::WipedText& password) {
     Prompter prompter{true};
     // The client that uses these keys may keep running.
     HOLDFAST_TRY(const signing::KeystoreLoad load, open_keys(chosen, prompter, KeyUse::kBesideOthers));
@@ -62,13 +72,14 @@ Result<std::size_t> back_up(const BackupOptions& options, signing::KeyFolder cho
     if (!options.without_history) {
         HOLDFAST_TRY(add_history(options.connection, load.loaded.keys, history));
     }
-    HOLDFAST_TRY(check_destination(load, options.to));
+    HOLDFAST_TRY(check_destination({}, options.to));
     const std::filesystem::path marker = std::filesystem::path{options.to} / kIncompleteFile;
     HOLDFAST_TRY(write_private_file(marker.string(), "This backup was interrupted. Repeat `holdfast keys backup`.\n"));
     for (const auto& [file, text] : defaults) {
         HOLDFAST_TRY(write_private_file((std::filesystem::path{options.to} / file.filename()).string(), text));
     }
-    HOLDFAST_TRY(write_copies(load, history, options.connection.cluster.chain.genesis_validators_root, options.to));
+    HOLDFAST_TRY(write_copied_history(history, options.connection.cluster.chain.genesis_validators_root, options.to));
+    HOLDFAST_TRY(write_backup_keystores(load, password, options.to));
     std::filesystem::remove(marker);
     return load.loaded.keys.size();
 }
@@ -92,8 +103,11 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
         entries.push_back(installation.entry_of(key));
         installation.prepare_copy(key, false);
     }
-    const signing::SettingsTexts defaults = take_default_files(installation.folder, chosen.keys);
-    const Result<std::size_t> count = back_up(options, std::move(chosen), defaults);
+    signing::SettingsTexts defaults = take_default_files(installation.folder, chosen.keys);
+    defaults[kBackupDefaultsFile] = render_defaults(installation.registry);
+    const Result<BackupPassword> password = choose_backup_password(options.new_password_file, prompter);
+    if (!password) return complain(kBackupProgram, {"new-password-file: " + password.error().message});
+    const Result<std::size_t> count = back_up(options, std::move(chosen), defaults, *password.value());
     if (!count) return fail(kBackupProgram, count.error().message + "\nthe backup is incomplete");
     const SigningInstances instances = options.without_history
                                            ? SigningInstances{.unknown = "--without-history does not contact the protectors"}
@@ -109,13 +123,12 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
         return kExitDone;
     }
     print_format(
-        "Copied %s to %s, with passwords%s.\n"
-        "Anyone who can read this folder can sign with the keys: keep it private.\n"
-        "The instance's defaults are not included: set fee-recipient, fee-recipient-file and proposer-settings again.\n"
+        "Copied %s to %s, with their settings and the defaults%s.\n"
+        "The backup is useless without its password. Keep that in another place.\n"
         "To restore the keys, once every other client with these keys has stopped permanently:\n"
         "  holdfast keys add --from %s\n",
         count_text(count.value(), "key").c_str(), options.to.c_str(),
-        options.without_history ? "" : " and slashing-protection data", options.to.c_str());
+        options.without_history ? "" : ", and slashing-protection data", options.to.c_str());
     if (!options.without_history) {
         print_text(
             "The backup does not cover anything signed from now on. If the current protectors are lost too, wait two\n"
@@ -145,12 +158,15 @@ void check_outside_removed_keys(const std::string& to, Problems& problems) {
 
 void declare_backup(OptionSet& set, BackupOptions& options) {
     set.text({.name = "to", .value = "DIR", .help = "new folder for the backup", .required = true}, options.to);
+    set.text({.name = "new-password-file", .value = "FILE", .help = "password that encrypts the backup", .standard = "prompt"},
+             options.new_password_file);
     declare_keystores(set, options.from);
     set.text(
         {.name = "passwords", .value = "DIR", .help = "folder of password files", .standard = "the client's usual location"},
         options.from.passwords);
-    set.text({.name = "password-file", .value = "FILE", .help = "one password for all keystores", .standard = "prompt"},
-             options.from.password_file);
+    set.text(
+        {.name = "password-file", .value = "FILE", .help = "one password for all installed keystores", .standard = "prompt"},
+        options.from.password_file);
     declare_data_dir(set, options.from, options.data_dir);
     set.check_with([&options](Problems& /*problems*/) { options.connection.run_data_dir = options.from.run_data_dir; });
     set.toggle({.name = "all", .help = "back up all keys of the key folder and of the Keymanager API", .in_file = false},
@@ -169,6 +185,8 @@ void declare_backup(OptionSet& set, BackupOptions& options) {
             problems.emplace_back(
                 "cluster: is required to export the slashing-protection data; --without-history omits that data");
         }
+        if (!options.new_password_file.empty() && is_within(options.new_password_file, options.to))
+            problems.emplace_back("new-password-file: must not be inside the backup");
         options.from.check(problems);
     });
 }
@@ -177,12 +195,11 @@ void declare_backup(OptionSet& set, BackupOptions& options) {
 
 int run_keys_backup(const Words& words) {
     BackupOptions options;
-    OptionSet set{
-        kBackupProgram,
-        "copy keys with their passwords, settings and slashing-protection data into a folder for `holdfast keys import`",
-        "Examples:\n"
-        "  holdfast keys backup --all --to /mnt/usb/keys\n"
-        "  holdfast keys backup 0x8f.. --to /mnt/usb/one-key\n"};
+    OptionSet set{kBackupProgram,
+                  "copy keys, encrypted with a new password, with their settings and slashing-protection data into a folder",
+                  "Examples:\n"
+                  "  holdfast keys backup --all --to /mnt/usb/keys\n"
+                  "  holdfast keys backup 0x8f.. --to /mnt/usb/one-key\n"};
     declare_backup(set, options);
     Words operands;
     const Form form{.program = kBackupProgram, .operands = "KEY...", .operands_max = protection::kRequestKeysMax};

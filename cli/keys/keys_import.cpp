@@ -1,6 +1,7 @@
 // `holdfast keys import`.
 #include <algorithm>
 
+#include "cli/keys/backup_defaults.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/keys/key_choice.hpp"
 #include "cli/keys/key_origins.hpp"
@@ -117,6 +118,8 @@ int import_keys(const KeyImportOptions& options) {
     const Result<Installation> installed = find_installation({options.to}, "", true);
     const duties::ValidatorRegistry no_instance;
     const duties::ValidatorRegistry& target = installed ? installed.value().registry : no_instance;
+    if (const auto applied = apply_backup_defaults(options.from.keystores, target, load.value()); !applied)
+        return fail(kImportProgram, applied.error().message + "; nothing was changed");
     const std::string followed = drop_followed_addresses(target, load.value());
     if (const auto checked = check_addresses(options, folder.value(), load.value()); !checked)
         return complain(kImportProgram, {checked.error().message});

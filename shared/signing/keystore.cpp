@@ -310,17 +310,16 @@ Result<std::vector<Secret>> decrypt_wallet(std::string_view json, std::string_vi
     return secrets;
 }
 
-std::string encrypt_keystore(SecretView secret, std::string_view password, KeyDerivation derivation, bool light) {
-    Bytes random(32 + kIvSize + 16);
-    HOLDFAST_ASSERT(RAND_bytes(random.data(), static_cast<int>(random.size())) == 1);
-    const Bytes salt{random.begin(), random.begin() + 32};
-    const std::uint8_t* iv = random.data() + 32;
+namespace {
+
+// Derives `key` with a new salt, and returns the keystore's description of that.
+Json::Value derive_new_key(std::string_view password, KeyDerivation derivation, bool light, DerivedKey& key) {
+    Bytes salt(32);
+    HOLDFAST_ASSERT(RAND_bytes(salt.data(), static_cast<int>(salt.size())) == 1);
     const std::string normal = normalise_password(password).value();
     const std::uint64_t light_rounds = derivation == KeyDerivation::kPbkdf2 ? 1 : 1024;
     const std::uint64_t rounds = light ? light_rounds : 262144;
-    DerivedKey key;
-    Json::Value root;
-    Json::Value& kdf = root["crypto"]["kdf"];
+    Json::Value kdf;
     kdf["message"] = "";
     kdf["params"]["dklen"] = static_cast<Json::UInt64>(kDerivedSize);
     kdf["params"]["salt"] = hex_without_prefix(salt);
@@ -336,6 +335,15 @@ std::string encrypt_keystore(SecretView secret, std::string_view password, KeyDe
         kdf["params"]["prf"] = "hmac-sha256";
         HOLDFAST_ASSERT(derive_pbkdf2(rounds, normal, salt, key).has_value());
     }
+    return kdf;
+}
+
+std::string render_keystore(SecretView secret, const DerivedKey& key, const Json::Value& kdf) {
+    Bytes random(kIvSize + 16);
+    HOLDFAST_ASSERT(RAND_bytes(random.data(), static_cast<int>(random.size())) == 1);
+    const std::uint8_t* iv = random.data();
+    Json::Value root;
+    root["crypto"]["kdf"] = kdf;
     std::array<std::uint8_t, kSecretSize> text{};
     apply_cipher(key, iv, secret, text.data());
     root["crypto"]["checksum"]["function"] = "sha256";
@@ -346,13 +354,30 @@ std::string encrypt_keystore(SecretView secret, std::string_view password, KeyDe
     root["crypto"]["cipher"]["message"] = hex_without_prefix(text);
     root["pubkey"] = to_hex(ethereum::derive_public_key(secret)).substr(2);
     root["path"] = "";
-    std::string uuid = hex_without_prefix({random.data() + 32 + kIvSize, 16});
+    std::string uuid = hex_without_prefix({random.data() + kIvSize, 16});
     uuid[12] = '4';
     uuid[16] = 'a';
     for (const std::size_t place : {20U, 16U, 12U, 8U}) uuid.insert(place, "-");
     root["uuid"] = uuid;
     root["version"] = 4;
     return json_lines(root);
+}
+
+}  // namespace
+
+std::string encrypt_keystore(SecretView secret, std::string_view password, KeyDerivation derivation, bool light) {
+    DerivedKey key;
+    const Json::Value kdf = derive_new_key(password, derivation, light, key);
+    return render_keystore(secret, key, kdf);
+}
+
+std::vector<std::string> encrypt_keystores(const KeyVault& vault, std::string_view password) {
+    DerivedKey key;
+    const Json::Value kdf = derive_new_key(password, KeyDerivation::kScrypt, false, key);
+    std::vector<std::string> keystores;
+    keystores.reserve(vault.size());
+    for (std::size_t i = 0; i < vault.size(); ++i) keystores.push_back(render_keystore(vault.at(i), key, kdf));
+    return keystores;
 }
 
 }  // namespace holdfast::signing

@@ -49,6 +49,9 @@ struct JsonFacts {
 enum class KeyDerivation { kScrypt, kPbkdf2 };
 // `light`: few rounds, for passwords that nobody can guess (random ones), and for test chains.
 [[nodiscard]] std::string encrypt_keystore(SecretView secret, std::string_view password, KeyDerivation derivation, bool light);
+// One keystore per key, with the deposit tools' scrypt parameters. They share a salt, so that the slow derivation runs once;
+// with one password, separate salts would not slow a guess down. Each has its own IV.
+[[nodiscard]] std::vector<std::string> encrypt_keystores(const KeyVault& vault, std::string_view password);
 
 // The password as EIP-2335 wants it: NFKD, control codes taken out. Plain ASCII stays as it is; text whose NFKD form we can't
 // make is kInvalidArgument.

@@ -9,6 +9,7 @@ import unittest
 
 from harness.cluster import program
 from harness.processes import Run, run_program, wait_until
+from harness.scrypt_keystores import ORDINARY, aes_ctr, backup_password, derive, secret
 from tool import Cluster, holdfast, interchange, marks_of, write_json
 
 FEE_RECIPIENT = "0x8943545177806ed17b9f23f0a21ee5948ecaa776"
@@ -158,7 +159,8 @@ class List(KeysTest):
 
 class Backup(KeysTest):
     def backup(self, cluster, *args, to="copies", code=0):
-        return holdfast("keys", "backup", "--keystores", self.folder, "--to", self.path(to), "--cluster", cluster.file("admin"),
+        return holdfast("keys", "backup", *backup_password(self.run_.folder),
+                        "--keystores", self.folder, "--to", self.path(to), "--cluster", cluster.file("admin"),
                         "--wait", "0s", *args, code=code)
 
     def test_a_backup_can_be_imported_again(self):
@@ -174,9 +176,23 @@ class Backup(KeysTest):
             self.assertEqual(marks_of(file.read()), {self.keys[0]: (10, 20, 30), self.keys[1]: (None, None, None)})
         self.assertIn("already exists", self.backup(cluster, "--all", code=2))
         self.folder = self.path("copies")
-        self.assertIn("Imported 2 new keys into", self.import_(cluster))
+        self.assertIn("password", self.import_(cluster, code=1))
+        self.assertIn("Imported 2 new keys into", self.import_(cluster, "--password-file", backup_password(self.run_.folder)[1]))
         listed = json.loads(holdfast("keys", "list", "--keystores", self.ours, "--json"))
         self.assertEqual([key.get("fee_recipient") for key in listed["keys"] if key["pubkey"] == self.keys[0]], [FEE_RECIPIENT])
+
+    def test_has_standard_keystores_and_no_password(self) -> None:
+        words = ["keys", "backup", "--all", "--without-history", "--keystores", self.folder, "--to", self.path("copies")]
+        self.assertIn("new-password-file: is required", holdfast(*words, code=2))
+        self.write(("short",), "secret\n")
+        self.assertIn("at least 8 characters", holdfast(*words, "--new-password-file", self.path("short"), code=2))
+        self.assertFalse(os.path.exists(self.path("copies")))
+        holdfast(*words, *backup_password(self.run_.folder))
+        self.assertEqual(set(os.listdir(self.path("copies"))), {"defaults.toml", "settings.toml", *(key + ".json" for key in self.keys[:2])})
+        with open(self.path("copies", self.keys[1] + ".json"), encoding="utf-8") as file:
+            crypto = json.load(file)["crypto"]
+        derived = derive(bytes.fromhex(crypto["kdf"]["params"]["salt"]), ORDINARY)
+        self.assertEqual(aes_ctr(derived[:16], *map(bytes.fromhex, (crypto["cipher"]["params"]["iv"], crypto["cipher"]["message"]))), secret(1))
 
     def test_omits_the_history_only_on_request(self):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False)

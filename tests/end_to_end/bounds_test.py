@@ -8,6 +8,7 @@ from harness import http_json
 from harness.cluster import Primary
 from harness.pair import Secondary
 from harness.rig import FEE_RECIPIENT, NO_DETECTION, TIMEOUT, RigTest, check_of
+from harness.scrypt_keystores import backup_password
 
 
 class WithoutFinality(RigTest):
@@ -73,7 +74,8 @@ class SingleMachine(WithoutFinality):
         shutil.rmtree(self.protectors[0].data)
         self.protectors[0].launch(init=True).ready()
         to = self.run_.path("backup")
-        self.holdfast("keys", "backup", "--all", "--to", to, "--keystores", self.keystores, "--cluster", self.cluster.file)
+        self.holdfast("keys", "backup", *backup_password(self.run_.folder),
+                      "--all", "--to", to, "--keystores", self.keystores, "--cluster", self.cluster.file)
         exported = json.loads(Path(to, "slashing_protection.json").read_text(encoding="utf-8"))["data"]
         targets = [one["target_epoch"] for entry in exported for one in entry["signed_attestations"]]
         self.assertEqual(targets, ["2"] * self.validators)

@@ -9,6 +9,7 @@ from harness.cluster import Primary, TlsCluster, program
 from harness.pair import ARMED, Secondary
 from harness.processes import free_port, free_ports, run_program, wait_until
 from harness.rig import NO_DETECTION, SETTLE_SLOTS, TIMEOUT, RigTest
+from harness.scrypt_keystores import backup_password
 
 LATER = 3  # number of keys imported through the API
 FEE_RECIPIENT = "0x8943545177806ed17b9f23f0a21ee5948ecaa776"
@@ -111,7 +112,8 @@ class Keymanager(RigTest):
         self.secondary.wait_state(ARMED, timeout=TIMEOUT)
         self.assertEqual(413, self.ask("primary", "POST", path, {"list": [0] * 5000})[0])
         backup = self.run_.path("backup")
-        self.holdfast("keys", "backup", "--all", "--without-history", "--keystores", self.keystores, "--data-dir",
+        self.holdfast("keys", "backup", *backup_password(self.run_.folder),
+                      "--all", "--without-history", "--keystores", self.keystores, "--data-dir",
                       self.run_.path("primary-data"), "--to", backup)
         fee_recipients = {key["pubkey"]: key.get("fee_recipient") for key in self.holdfast_json("keys", "list", "--keystores", backup)["keys"]}
         self.assertEqual((self.validators, FEE_RECIPIENT), (len(fee_recipients), fee_recipients[self.keys()[0]]))
@@ -132,7 +134,8 @@ class Keymanager(RigTest):
         self.primary.start().wait_ready()
         self.assertTrue(self.ask("primary", "GET", path)[1]["data"] == config)
         backup = self.run_.path("backup")
-        self.holdfast("keys", "backup", "--all", "--without-history", "--keystores", self.keystores, "--data-dir",
+        self.holdfast("keys", "backup", *backup_password(self.run_.folder),
+                      "--all", "--without-history", "--keystores", self.keystores, "--data-dir",
                       self.run_.path("primary-data"), "--to", backup)
         origins = {one["pubkey"]: one["origins"] for one in self.holdfast_json("keys", "list", "--keystores", backup)["keys"]}
         self.assertEqual("key_folder", origins[key]["builder_config"])

@@ -14,6 +14,14 @@ def derive(salt: bytes, n: int) -> bytes:
     return hashlib.scrypt(PASSWORD, salt=salt, n=n, r=8, p=1, maxmem=1 << 30, dklen=32)
 
 
+def backup_password(folder: str) -> list[str]:
+    """The option of `holdfast keys backup` for PASSWORD, whose file is written to `folder`."""
+    file = os.path.join(folder, "backup-password")
+    with open(file, "wb") as output:
+        output.write(PASSWORD + b"\n")
+    return ["--new-password-file", file]
+
+
 def secret(index: int) -> bytes:
     """The secret key of the simulated chain's validator with this index."""
     return (int.from_bytes(hashlib.sha256(index.to_bytes(32, "little")).digest(), "little") % ORDER).to_bytes(32, "big")

@@ -11,6 +11,7 @@ holdfast_python_test(upgrade_edits MODULE keys_fd46cc11_test LABELS process upgr
 holdfast_python_test(upgrade_notifications MODULE notifications_8e54cabd_test LABELS process upgrade)
 holdfast_python_test(upgrade_alarms MODULE alarms_8e54cabd_test LABELS process upgrade)
 holdfast_python_test(upgrade_builders MODULE builders_cd8e1f75_test LABELS process upgrade)
+holdfast_python_test(upgrade_backup MODULE backup_cd8e1f75_test LABELS process upgrade)
 holdfast_python_test(upgrade_hold MODULE hold_8e54cabd_test LABELS process upgrade)
 holdfast_python_test(upgrade_instance_halts MODULE instance_halts_8e54cabd_test LABELS process upgrade)
 holdfast_python_test(upgrade_approval MODULE approval_8e54cabd_test LABELS process upgrade)

@@ -9,6 +9,7 @@
 #include "cli/chains.hpp"
 #include "cli/command.hpp"
 #include "cli/exits/exit_chain.hpp"
+#include "cli/keys/backup_defaults.hpp"
 #include "cli/keys/deposit_data.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/keys/key_source.hpp"
@@ -20,6 +21,7 @@
 #include "cli/setup/inputs/rocket_pool.hpp"
 #include "cli/setup/inputs/setup_differences.hpp"
 #include "cli/setup/key_transfer.hpp"
+#include "cli/setup/machine/config_files.hpp"
 #include "cli/typed_path.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/text.hpp"
@@ -188,6 +190,9 @@ OptionValues SetupInputs::instance_options() const {
     if (builders.enabled) options.emplace("builder", OptionValue::enabled());
     if (!builders.urls.empty()) options.emplace("builder-urls", OptionValue{OptionValue::Form::kList, builders.urls});
     if (allow_unsafe_address) options.emplace(ethereum::kAllowUnsafeAddressOption, OptionValue::enabled());
+    for (const char* name : {"gas-limit", "gas-limit-source", "graffiti", "builder-boost-factor"}) {
+        if (const auto found = backup_defaults.find(name); found != backup_defaults.end()) options.insert(*found);
+    }
     return options;
 }
 
@@ -206,8 +211,11 @@ Result<SetupInputs> InputCollector::collect() {
     HOLDFAST_TRY(collect_fee_recipient());
     HOLDFAST_TRY(collect_history());
     if (!problems_.empty()) return invalid_input("options are missing or invalid; nothing was written");
+    BuilderChoice builders = flags_.builders;
+    builders.enabled = builders.enabled || option_text(inputs_.backup_defaults, "builder") == "true";
+    if (builders.enabled && builders.urls.empty()) builders.urls = option_list(inputs_.backup_defaults, "builder-urls");
     HOLDFAST_TRY(inputs_.builders,
-                 choose_builders(flags_.builders, gloas_time(inputs_.chain, gloas_epoch_), wall_now(), prompter_));
+                 choose_builders(std::move(builders), gloas_time(inputs_.chain, gloas_epoch_), wall_now(), prompter_));
     HOLDFAST_TRY(const duties::ValidatorRegistry registry, inputs_.registry());
     print_builder(registry);
     print_fee_recipients(registry);
@@ -311,6 +319,7 @@ Result<void> InputCollector::accept_keys(const std::string& folder) {
     HOLDFAST_TRY(inputs_.keys, open_for_transfer(found, prompter_, remote));
     for (const std::string& warning : inputs_.keys.warnings) print_line(abridged(warning));
     inputs_.key_origin = folder;
+    HOLDFAST_TRY(inputs_.backup_defaults, read_backup_defaults(folder));
     foreign_deposits_ = foreign_deposit_warning(folder, found, inputs_.keys.loaded.keys,
                                                 {inputs_.chain.genesis_validators_root, genesis_fork_version_});
     withdrawal_addresses_ = withdrawal_addresses_of(folder, found, inputs_.keys.loaded.keys);
@@ -364,7 +373,9 @@ void InputCollector::print_validators() {
 }
 
 Result<void> InputCollector::collect_fee_recipient() {
-    return resolve_input("fee-recipient", flags_.fee_recipient, "Fee recipient address, or none", "",
+    const std::string of_backup = option_text(inputs_.backup_defaults, "fee-recipient");
+    const std::string& given = flags_.fee_recipient.empty() && !prompter_.possible() ? of_backup : flags_.fee_recipient;
+    return resolve_input("fee-recipient", given, "Fee recipient address, or none", of_backup,
                          "is required: the address that receives your block fees, or `none` to leave it to the beacon nodes",
                          [this](const std::string& text) -> Result<void> {
                              if (text == kNoneValue) return success();

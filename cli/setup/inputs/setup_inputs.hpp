@@ -59,6 +59,7 @@ struct SetupInputs {
     Address file_address;                // the file's current address
     std::string proposer_config;         // found next to the keys; empty: none
     keymanager::AlarmValues alarms;
+    OptionValues backup_defaults;  // if the keys come from a backup
 
     [[nodiscard]] std::vector<PublicKey> all_keys() const;
     // The registry that the new instance will have.

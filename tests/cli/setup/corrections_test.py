@@ -6,6 +6,7 @@ import shutil
 import signal
 
 from harness import clock
+from harness.scrypt_keystores import backup_password
 from installed_pair import BOTH, HOSTS, NEW, POOL, PairTest
 from intent import can_decrypt
 from machine import FEE_RECIPIENT, LONG
@@ -34,7 +35,8 @@ class Keys(SmallPair):
         self.restart("secondary")
         clock.sleep(3)
         primary.stop("primary")
-        self.assertIn("`secondary` is ON DUTY", self.keys("primary", "backup", "--all", "--to", self.run_.path("backup"), "--keystores",
+        self.assertIn("`secondary` is ON DUTY", self.keys("primary", "backup", *backup_password(self.run_.folder),
+                                                          "--all", "--to", self.run_.path("backup"), "--keystores",
                                                           primary.settings("keystores")))
         self.assertIn("start the instance and repeat", self.keys("primary", "delete", "--all", "--to", leaving, code=3))
         self.assertEqual(self.attested(self.next_epoch()), set())

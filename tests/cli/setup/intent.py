@@ -6,7 +6,7 @@ import hashlib
 import json
 import pathlib
 
-from harness.scrypt_keystores import aes_ctr, secret
+from harness.scrypt_keystores import PASSWORD, aes_ctr, secret
 
 
 @dataclasses.dataclass
@@ -31,7 +31,9 @@ class Intent:
 def _decrypt(text, password):
     crypto = json.loads(text)["crypto"]
     kdf = crypto["kdf"]["params"]
-    derived = hashlib.pbkdf2_hmac("sha256", password, bytes.fromhex(kdf["salt"]), kdf["c"])
+    salt = bytes.fromhex(kdf["salt"])
+    derived = (hashlib.pbkdf2_hmac("sha256", password, salt, kdf["c"]) if "c" in kdf
+               else hashlib.scrypt(password, salt=salt, n=kdf["n"], r=kdf["r"], p=kdf["p"], maxmem=1 << 30))
     return aes_ctr(derived[:16], bytes.fromhex(crypto["cipher"]["params"]["iv"]), bytes.fromhex(crypto["cipher"]["message"]))
 
 
@@ -39,3 +41,8 @@ def can_decrypt(key, index, *folders):
     """Whether one of the folders has the secret of the simulator's validator `index`, by EIP-2335 and without the product."""
     return any(_decrypt(file.read_text(), file.with_suffix(".txt").read_bytes()) == secret(index)
                for folder in folders for file in pathlib.Path(folder).rglob(key + ".json") if file.with_suffix(".txt").exists())
+
+
+def backup_has(key, index, folder):
+    """Like can_decrypt(), for a backup under PASSWORD."""
+    return _decrypt(pathlib.Path(folder, key + ".json").read_text(), PASSWORD) == secret(index)

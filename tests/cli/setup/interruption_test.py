@@ -10,8 +10,9 @@ import ssl
 import tomllib
 
 from harness import clock
+from harness.scrypt_keystores import backup_password
 from installed_pair import BOTH, HOSTS, POOL
-from intent import can_decrypt
+from intent import backup_has, can_decrypt
 from interruption import Attempt, InterruptionTest
 from machine import FEE_RECIPIENT, LONG, Machine
 
@@ -29,8 +30,8 @@ class KeysAndSettings(InterruptionTest):
         self.install()
         self.cluster_file = ["--cluster", self.machines["primary"].settings("cluster.toml")]
 
-    def assert_copied(self, key, folder):
-        self.assertTrue(can_decrypt(key, self.all_keys.index(key), folder))
+    def assert_copied(self, key, folder, opens=can_decrypt):
+        self.assertTrue(opens(key, self.all_keys.index(key), folder))
         self.assertEqual(tomllib.loads(pathlib.Path(folder, "settings.toml").read_text())["keys"][key]["fee_recipient"], POOL)
 
     def deletion(self, key, *selection):
@@ -76,8 +77,9 @@ class KeysAndSettings(InterruptionTest):
 
     def back_up(self):
         folder, key = self.new_path(), self.all_keys[1]
-        return Attempt(["keys", "backup", key, "--to", folder, "--keystores", self.machines["primary"].settings("keystores"), *self.cluster_file],
-                       lambda: self.assert_copied(key, folder), repeats=False)
+        return Attempt(["keys", "backup", *backup_password(self.run_.folder),
+                        key, "--to", folder, "--keystores", self.machines["primary"].settings("keystores"), *self.cluster_file],
+                       lambda: self.assert_copied(key, folder, backup_has), repeats=False)
 
     def set_graffiti(self):
         text = f"number {next(self.numbers)}"

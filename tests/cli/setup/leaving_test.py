@@ -11,6 +11,7 @@ from harness import clock
 from harness.cluster import Chain
 from harness.processes import program, run_program
 from harness.rig import MAINNET_EPOCH_START
+from harness.scrypt_keystores import backup_password
 from installed_pair import PairTest
 from machine import FEE_RECIPIENT, LONG
 from stages_test import write_deposit_data
@@ -50,7 +51,8 @@ class LeavingTest(PairTest):
 
     def assert_all_say(self, name: str, sentence: str, export_code: int = 0) -> None:
         """Every command on a machine whose instance is stopped."""
-        backup = ["keys", "backup", "--all", "--keystores", self.machines[name].settings("keystores"), "--to"]
+        backup = ["keys", "backup", *backup_password(self.run_.folder),
+                  "--all", "--keystores", self.machines[name].settings("keystores"), "--to"]
         export = ["protection", "export", "--while-signing", "--wait", "0s", "--allow-partial"]
         said = {"status": self.on(name, "status", code=1).stderr,
                 "status --json": self.on(name, "status", "--json", code=1).stderr,
@@ -160,7 +162,8 @@ class OneMachine(LeavingTest):
         self.assert_all_say("primary", "`primary` is stopped.*can sign again")
         self.machine.end()
         self.assert_all_say("primary", "UNKNOWN.*no protector responds", export_code=1)
-        self.assertIn("UNKNOWN", self.on("primary", "keys", "backup", "--all", "--keystores", self.machine.settings("keystores"),
+        self.assertIn("UNKNOWN", self.on("primary", "keys", "backup", *backup_password(self.run_.folder),
+                                                    "--all", "--keystores", self.machine.settings("keystores"),
                                          "--without-history", "--to", self.new_path()).stdout)
 
     def test_deleting_all_keys_after_a_halt_exits_with_3(self) -> None:

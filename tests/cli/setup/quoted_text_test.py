@@ -6,6 +6,7 @@ import signal
 from harness import clock
 from harness.cluster import program
 from harness.processes import run_program
+from harness.scrypt_keystores import backup_password
 from installed_pair import PairTest
 
 ODD = "a\x1b[2J\r\u009b\u202eb"
@@ -29,7 +30,8 @@ class QuotedText(PairTest):
         cluster = ("--cluster", primary.settings("cluster.toml"))
         keys = ("--keystores", primary.settings("keystores"))
         odd = self.run_.path(ODD)
-        for words in (("keys", "backup", "--all", "--to", odd + "1", *keys, *cluster), ("protection", "export", "--while-signing", odd + ".json", *cluster),
+        for words in (("keys", "backup", *backup_password(self.run_.folder),
+                       "--all", "--to", odd + "1", *keys, *cluster), ("protection", "export", "--while-signing", odd + ".json", *cluster),
                       ("protection", "import", odd + ".json", *cluster),
                       ("keys", "delete", self.pubkeys()[0], "--to", odd + "2", *keys, *cluster),
                       ("cluster", "create", "--dir", odd + "3", "--name", "a", "--chain", "hoodi", "--quorum", 1, "--member",

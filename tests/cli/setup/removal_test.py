@@ -13,6 +13,7 @@ from pathlib import Path
 from harness import clock
 from harness.processes import program, run_program, wait_until
 from harness.rig import RigTest
+from harness.scrypt_keystores import backup_password
 from installed_pair import HOSTS, PairTest
 from intent import can_decrypt
 from key_layouts import LAYOUTS, KeyFolder
@@ -131,7 +132,8 @@ class PairRemovals(PairTest):
         self.keys("primary", "delete", keys[0], "--to", first)
         for selection in ([keys[1]], keys[:2], ["--all"]):
             self.assertIn("may be running elsewhere", self.keys("secondary", "delete", *selection, "--to", first, code=1))
-        self.assertIn("for another client", self.keys("primary", "backup", "--all", "--to", first / "backup", "--keystores",
+        self.assertIn("for another client", self.keys("primary", "backup", *backup_password(self.run_.folder),
+                                                      "--all", "--to", first / "backup", "--keystores",
                                                       self.machines["primary"].settings("keystores"), code=2))
         self.assertIn("give them to no other", self.keys("primary", "delete", keys[0], "--to", first))
         self.cluster_command("primary", "lift", keys[0])
@@ -149,7 +151,8 @@ class PairRemovals(PairTest):
         self.wait_verdict("primary", "Signing", "NOT FOR ALL VALIDATORS")
         self.assertIn(f'"disabled_folder":"{to}-disabled"', self.keys("primary", "delete", key, "--to", to, "--json", code=3))
         self.assertIn(f"Keep {to}-disabled", self.keys("primary", "delete", key, "--to", to))
-        self.assertIn("for another client", self.keys("primary", "backup", "--all", "--to", f"{to}-disabled/backup", "--keystores",
+        self.assertIn("for another client", self.keys("primary", "backup", *backup_password(self.run_.folder),
+                                                      "--all", "--to", f"{to}-disabled/backup", "--keystores",
                                                       self.machines["primary"].settings("keystores"), code=2))
 
     def test_a_copy_must_not_depend_on_the_original(self) -> None:

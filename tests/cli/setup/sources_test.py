@@ -12,6 +12,7 @@ from harness import http_json
 from harness.cluster import program
 from harness.processes import run_program, wait_until
 from harness.remote_signer import RemoteSigner, mock_signer_argv
+from harness.scrypt_keystores import backup_password
 from machine import FEE_RECIPIENT, Machine, SetupTest
 
 A, B = "0x" + "11" * 20, "0x" + "22" * 20
@@ -115,7 +116,8 @@ class KeySources(SetupTest):
         wait_until(self.fee_recipients, TIMEOUT, "the primary to have read the file")
         settings.write_text("[keys")
         backup = pathlib.Path(self.run_.path("backup"))
-        done = run_program([program("holdfast"), "keys", "backup", "--all", "--without-history", "--to", backup, "--keystores",
+        done = run_program([program("holdfast"), "keys", "backup", *backup_password(self.run_.folder),
+                                                 "--all", "--without-history", "--to", backup, "--keystores",
                                self.machine.settings("keystores")], check=True)
         self.assertIn("the last valid version is used", done.stderr)
         self.assertIn(f"not included: {disabled}, which is disabled", done.stderr)
@@ -125,7 +127,8 @@ class KeySources(SetupTest):
     def test_a_backup_keeps_defaults_as_defaults(self) -> None:
         def backup(name: str) -> tuple[pathlib.Path, set[tuple[str | None, str | None]]]:
             folder = pathlib.Path(self.run_.path(name))
-            run_program([program("holdfast"), "keys", "backup", "--all", "--without-history", "--to", folder, "--keystores",
+            run_program([program("holdfast"), "keys", "backup", *backup_password(self.run_.folder),
+                                              "--all", "--without-history", "--to", folder, "--keystores",
                             self.keystores], check=True)
             self.assertFalse((folder / "settings.toml").exists())
             done = run_program([program("holdfast"), "keys", "list", "--json", "--keystores", folder], check=True)

@@ -2,6 +2,8 @@
 
 #include <spdlog/fmt/fmt.h>
 
+#include "shared/base/assert.hpp"
+#include "shared/base/file.hpp"
 #include "shared/base/json_writer.hpp"
 #include "tests/world/installation/configuration.hpp"
 #include "tests/world/installation/pair_procedures.hpp"
@@ -329,8 +331,11 @@ Task<void> restore_backup(Installation& installation, std::size_t at, std::uint6
     while (!plan.has_api_changes(at)) co_await installation.shell.wait(kSlotTime);
     const std::string backup = installation.new_path();
     const std::string folder = installation.directory(at) / "etc/keystores";
-    co_await installation.insist(world.instance_machine(at), fmt::format("keys backup --all --to {} --keystores {}{}", backup,
-                                                                         folder, installation.cluster_option()));
+    const std::string password = installation.new_path();
+    HOLDFAST_ASSERT(write_private_file(password, "password of the backup").has_value());
+    co_await installation.insist(world.instance_machine(at),
+                                 fmt::format("keys backup --all --to {} --new-password-file {} --keystores {}{}", backup,
+                                             password, folder, installation.cluster_option()));
     co_await installation.shell.wait(start_of(slots));
 
     for (Service& service : installation.hosts.instances) service.kill();
@@ -343,7 +348,7 @@ Task<void> restore_backup(Installation& installation, std::size_t at, std::uint6
     }
     co_await create_protectors(installation);
     const OpenAct act{world, Act::Kind::kImport, 0, keys_in(keys)};
-    co_await import_folder(installation, 0, " --from " + backup);
+    co_await import_folder(installation, 0, " --from " + backup + " --password-file " + password);
     co_await enrol_keys(installation, keys);
     act.finish();
     co_await halt_keys(installation, installation.halted & keys);
