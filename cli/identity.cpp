@@ -63,6 +63,10 @@ void find_person(Identity& identity, const fs::path& folder, bool take_it, Probl
 
 void understand_tls(Identity& identity, bool find_operator, Problems& problems) {
     const fs::path folder = fs::path{identity.cluster_file}.parent_path();
+    if (identity.without_operator && identity.person.empty() && identity.certificate.empty() &&
+        identities_in(folder, protection::Role::kOperator).empty()) {
+        identity.without_operator(identity, folder);
+    }
     if (identity.person.empty()) find_person(identity, folder, find_operator, problems);
     if (identity.person.empty()) return;
     identity.tls =

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
+#include <functional>
 #include <string>
 
 #include "shared/base/config.hpp"
@@ -20,6 +22,9 @@ struct Identity {
     std::string run_data_dir;  // of a `holdfast run`; not an option with Need::kIfThere
     // If so, a machine without exactly one operator, such as a witness, uses its protector's certificate.
     bool reads_only_status{false};
+    // Chooses another identity if the cluster file's folder has no operator's certificate. May be empty.
+    std::function<void(Identity&, const std::filesystem::path& folder)> without_operator{};
+    bool acts_as_instance{false};
 
     // Of the cluster file, if one was named.
     protection::Cluster cluster;

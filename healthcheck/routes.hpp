@@ -62,6 +62,8 @@ inline constexpr Route kKeySync{"POST", "/v1/keymanager/letters", Access::kPeer,
 inline constexpr Route kPairing{"GET", "/v1/keymanager/pairing", Access::kControl, kSmall};
 inline constexpr Route kKeys{"POST, DELETE", "/v1/keys", Access::kSocket, 64 * kMiB};
 inline constexpr Route kSettings{"GET, POST", "/v1/settings", Access::kSocket, 64 * kMiB};
+inline constexpr Route kExits{"POST", "/v1/exits", Access::kSocket, kSmall};
+inline constexpr Route kOptions{"GET", "/v1/options", Access::kSocket, kSmall};
 
 // The headers of a request for kHealthz can carry the secondary's report, which can move duty. Other callers' are ignored.
 inline constexpr Access kPollReportAccess = Access::kPeer;

@@ -22,6 +22,7 @@ holdfast_local_names(monitoring/ha_metrics.cpp seconds)
 holdfast_module(instance
     SOURCES alarms/alarm_settings.cpp
         config/node_access.cpp config/node_list.cpp config/options.cpp config/options_duties.cpp
+        config/options_document.cpp
         config/overridden_edits.cpp config/settings.cpp config/settings_proposals.cpp
         failover/aggregators.cpp failover/attestation_preview.cpp failover/commands.cpp failover/drill.cpp failover/driver.cpp
         failover/duty.cpp failover/machine_identity.cpp failover/operator_overrides_file.cpp failover/peer.cpp

@@ -32,7 +32,7 @@ constexpr std::array kRoutes{
     Route{"GET", "/v1/records", "pubkey", Call::kRecordOfKey, kInstances | kMembers | kOperators, In::kHeader, When::kVoting},
     Route{"GET", "/v1/records", "halted", Call::kHalts, kInstances | kMembers | kOperators, In::kHeader, When::kVoting},
     Route{"GET", "/v1/records", kNoParameter, Call::kAllRecords, kMembers, In::kHeader, When::kVoting},
-    Route{"GET", "/v1/interchange", kNoParameter, Call::kExport, kOperators, In::kHeader, When::kAlways},
+    Route{"GET", "/v1/interchange", kNoParameter, Call::kExport, kInstances | kOperators, In::kHeader, When::kAlways},
     Route{"POST", "/v1/interchange", kNoParameter, Call::kImport, kInstances | kOperators, In::kHeader, When::kVoting},
     Route{"POST", "/v1/peers", kNoParameter, Call::kPeers, kMembers, In::kBody, When::kAlways},
     Route{"POST", "/v1/check", kNoParameter, Call::kCheck, kOperators, In::kHeader, When::kAlways},

@@ -10,6 +10,7 @@
 #include "cli/exits/exit_output.hpp"
 #include "cli/exits/exit_publishing.hpp"
 #include "cli/exits/exit_signing.hpp"
+#include "cli/exits/remote_exits.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/shell_word.hpp"
 #include "cli/text_table.hpp"
@@ -39,10 +40,22 @@ std::string distributed_exit_advice(const std::string& folder) {
            " FILE... --publish --beacon-nodes URL";
 }
 
-Result<signing::KeyFolder> keys_to_exit(const ExitOptions& options) {
+struct ExitKeys {
+    signing::KeyFolder folder;
+    std::set<PublicKey> remote{};
+    std::optional<signing::KeystoreLoad> opened{};  // `folder`, if it had to be decrypted to name its keys
+};
+
+Result<ExitKeys> keys_to_exit(const ExitOptions& options) {
     HOLDFAST_TRY(Installation installation, find_installed_keys(options.keys, options.data_dir));
-    warn_not_included(installation);
-    return std::move(installation.folder);
+    std::set<PublicKey> remote;
+    // Beside keystores, --all has never included remote keys, and an exit cannot be undone.
+    if (options.keys.instance && (!options.all || installation.folder.keys.empty()))
+        remote = find_remote_keys(*options.keys.instance);
+    warn_not_included(installation, !remote.empty());
+    if (installation.folder.keys.empty() && remote.empty())
+        return failure(ErrorCode::kNotFound, "there is no keystore, and no running instance with remote keys");
+    return ExitKeys{std::move(installation.folder), std::move(remote)};
 }
 
 // An exit cannot be slashed, so a running client keeps using these keys, as it must until the exit epoch.
@@ -104,11 +117,11 @@ ExitSelection choose(const ExitOptions& options, const NamedValidators& named, c
                                         (later ? "; use --output FILE to sign its exit now and publish it later" : ""));
         }
     }
+    const std::string place = options.keys.instance ? "this installation" : options.keys.keystores;
     const std::set<PublicKey> ours{keys.begin(), keys.end()};
     for (const PublicKey& key : named.keys) {
         if (!ours.contains(key)) {
-            selection.refused.push_back("key " + to_hex(key) + " is not in " + options.keys.keystores +
-                                        ", or is disabled there");
+            selection.refused.push_back("key " + to_hex(key) + " is not in " + place + ", or is disabled there");
         } else if (!known.contains(key)) {
             selection.refused.push_back("key " + to_hex(key) +
                                         " is not a validator: it has no deposit, or its deposit is still pending");
@@ -116,8 +129,8 @@ ExitSelection choose(const ExitOptions& options, const NamedValidators& named, c
     }
     for (const ValidatorIndex index : named.indices) {
         if (!found.contains(index)) {
-            selection.refused.push_back("no key in " + options.keys.keystores + " belongs to validator " + to_string(index) +
-                                        "; for a key at a remote signer, use the Keymanager API");
+            selection.refused.push_back("no key in " + place + " belongs to validator " + to_string(index) +
+                                        "; for a key at a remote signer, run this beside the running instance");
         }
     }
     return selection;
@@ -141,19 +154,28 @@ Result<std::vector<ExitToSign>> plan(const ExitOptions& options, const std::vect
     return exits;
 }
 
-Result<std::vector<ethereum::SignedVoluntaryExit>> sign(signing::KeyFolder& folder, std::optional<signing::KeystoreLoad> opened,
-                                                        const std::vector<ExitToSign>& exits) {
-    if (!opened) {
+Result<std::vector<ethereum::SignedVoluntaryExit>> sign(const ExitOptions& options, ExitKeys& keys,
+                                                        std::vector<ExitToSign> exits) {
+    std::vector<ethereum::SignedVoluntaryExit> all;
+    for (const ExitToSign& exit : exits) {
+        if (!keys.remote.contains(exit.key)) continue;
+        HOLDFAST_TRY(all.emplace_back(), sign_exit_at(*options.keys.instance, exit));
+    }
+    std::erase_if(exits, [&keys](const ExitToSign& exit) { return keys.remote.contains(exit.key); });
+    if (exits.empty()) return all;
+    if (!keys.opened) {
         std::set<PublicKey> wanted;
         for (const ExitToSign& exit : exits) wanted.insert(exit.key);
-        std::erase_if(folder.keys, [&wanted](const signing::FoundKey& key) { return !wanted.contains(*key.named); });
-        HOLDFAST_TRY(opened, open_for_exit(folder));
+        std::erase_if(keys.folder.keys, [&wanted](const signing::FoundKey& key) { return !wanted.contains(*key.named); });
+        HOLDFAST_TRY(keys.opened, open_for_exit(keys.folder));
     }
-    return sign_exits(std::move(opened->loaded), exits);
+    HOLDFAST_TRY(const auto local, sign_exits(std::move(keys.opened->loaded), exits));
+    all.insert(all.end(), local.begin(), local.end());
+    return all;
 }
 
-int exit_selected(const ExitOptions& options, const NamedValidators& named, signing::KeyFolder& folder,
-                  std::optional<signing::KeystoreLoad> opened, const std::vector<PublicKey>& keys, const ExitChain& chain) {
+int exit_selected(const ExitOptions& options, const NamedValidators& named, ExitKeys& sources,
+                  const std::vector<PublicKey>& keys, const ExitChain& chain) {
     const ExitFacts& facts = chain.facts;
     if (chain.validators.empty()) {
         options.output.inform("None of these keys is a validator. If they are shares of distributed validators, " +
@@ -193,18 +215,20 @@ int exit_selected(const ExitOptions& options, const NamedValidators& named, sign
     const Result<void> agreed = options.output.confirm(
         selection.leaving.size(), options.output.for_later() ? "sign the exit" : "sign and publish the exit");
     if (!agreed) return fail(kExitProgram, agreed.error().message);
-    const auto signed_exits = sign(folder, std::move(opened), exits.value());
+    const auto signed_exits = sign(options, sources, exits.value());
     if (!signed_exits) return fail(kExitProgram, signed_exits.error().message);
     return options.output.for_later() ? options.output.store(signed_exits.value())
                                       : options.output.publish(signed_exits.value());
 }
 
 int exit_validators(const ExitOptions& options, const NamedValidators& named) {
-    Result<signing::KeyFolder> folder = keys_to_exit(options);
-    if (!folder) return fail(kExitProgram, folder.error().message);
-    std::optional<signing::KeystoreLoad> opened;
-    const Result<std::vector<PublicKey>> keys = keys_of(folder.value(), opened);
+    Result<ExitKeys> sources = keys_to_exit(options);
+    if (!sources) return fail(kExitProgram, sources.error().message);
+    Result<std::vector<PublicKey>> keys = keys_of(sources.value().folder, sources.value().opened);
     if (!keys) return fail(kExitProgram, keys.error().message);
+    std::set<PublicKey>& remote = sources.value().remote;
+    for (const PublicKey& key : keys.value()) remote.erase(key);
+    keys.value().insert(keys.value().end(), remote.begin(), remote.end());
     if (const auto cluster = distributed::find_lock_of_shares(options.keys.keystores, keys.value())) {
         return fail(kExitProgram, options.keys.keystores +
                                       " holds shares of distributed validators, which one node cannot exit. Instead, " +
@@ -216,7 +240,7 @@ int exit_validators(const ExitOptions& options, const NamedValidators& named) {
     OmittedKeys omitted;
     if (named.empty()) omitted = find_omitted_keys(output.beacon_nodes, keys.value(), chain.value(), output.timeout);
     output.inform(omitted.notice);
-    const int code = exit_selected(options, named, folder.value(), std::move(opened), keys.value(), chain.value());
+    const int code = exit_selected(options, named, sources.value(), keys.value(), chain.value());
     return code == kExitDone && options.all && omitted.may_activate ? kExitPartly : code;
 }
 
@@ -254,7 +278,7 @@ void declare(OptionSet& set, ExitOptions& options) {
     set.list({.name = "beacon-nodes",
               .value = "URL,URL",
               .help = "beacon nodes used to query the validators' status and to publish the exits",
-              .standard = "those in primary.toml or secondary.toml beside the key folder"},
+              .standard = "those of the instance"},
              options.output.beacon_nodes);
     declare_keystores(set, options.keys);
     set.text({.name = "passwords",
@@ -266,15 +290,19 @@ void declare(OptionSet& set, ExitOptions& options) {
         {.name = "password-file", .value = "FILE", .help = "file with one password for all keystores", .standard = "prompt"},
         options.keys.password_file);
     declare_data_dir(set, options.keys, options.data_dir);
-    set.toggle({.name = "all", .help = "exit all validators of the folder and of the Keymanager API", .in_file = false},
-               options.all);
+    set.toggle(
+        {.name = "all", .help = "exit all validators that have a keystore; if none has, all remote ones", .in_file = false},
+        options.all);
     set.number({.name = "epoch",
                 .value = "N",
                 .help = "the first epoch in which the exit is valid",
                 .standard = "the current epoch, or the earliest possible one",
                 .in_file = false},
                options.epoch, {0, 1'000'000'000'000});
-    set.text({.name = "publish", .value = "FILE", .help = "publish the signed exits in this file", .in_file = false},
+    set.text({.name = "publish",
+              .value = "PATH",
+              .help = "publish the signed exits in this file, or in a folder's .json files",
+              .in_file = false},
              options.publish);
     options.output.declare(set);
     set.check_with([&options](Problems& problems) { check(options, problems); });

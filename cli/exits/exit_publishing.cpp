@@ -1,5 +1,8 @@
 #include "cli/exits/exit_publishing.hpp"
 
+#include <filesystem>
+#include <set>
+
 #include "cli/request_loop.hpp"
 #include "shared/base/file.hpp"
 #include "shared/beacon/http_beacon_node.hpp"
@@ -27,6 +30,21 @@ Task<void> publish_to(const Clock& clock, beacon::BeaconNode& node, const Signed
     }
 }
 
+Result<SignedExits> read_exit_folder(const std::string& folder) {
+    std::set<std::string> files;
+    std::error_code error;
+    for (const std::filesystem::directory_entry& entry : std::filesystem::directory_iterator{folder, error}) {
+        if (entry.path().extension() == ".json" && entry.is_regular_file(error)) files.insert(entry.path().string());
+    }
+    if (files.empty()) return failure(ErrorCode::kNotFound, folder + " has no readable .json file");
+    SignedExits all;
+    for (const std::string& file : files) {
+        HOLDFAST_TRY(const SignedExits exits, read_exits(file));
+        all.insert(all.end(), exits.begin(), exits.end());
+    }
+    return all;
+}
+
 }  // namespace
 
 ExitDelivery publish_exits(const std::vector<std::string>& urls, const SignedExits& exits, Duration limit) {
@@ -51,6 +69,7 @@ std::string render_exits(const SignedExits& exits) {
 }
 
 Result<SignedExits> read_exits(const std::string& file) {
+    if (std::error_code error; std::filesystem::is_directory(file, error)) return read_exit_folder(file);
     HOLDFAST_TRY(const std::string text, read_text_file(file, kFileBytesMax));
     Result<SignedExits> exits = beacon::decode_exits(text);
     if (!exits) return with_context(file + " has no signed exit", exits.error());

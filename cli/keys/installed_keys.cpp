@@ -5,6 +5,8 @@
 #include <set>
 
 #include "cli/keys/keys_commands.hpp"
+#include "cli/pair/local_instance.hpp"
+#include "cli/pair/served_entry.hpp"
 #include "cli/run_directory.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "shared/base/file.hpp"
@@ -45,8 +47,25 @@ Result<void> use_run_installation(KeyChoice& choice, std::string& data_dir) {
     return success();
 }
 
+// This machine's instance need not have a key folder, or a configuration file.
+void use_local_instance(KeyChoice& choice, const std::string& data_dir) {
+    const Result<std::string> cluster = standard_cluster(choice.run_data_dir);
+    if (!cluster || (!data_dir.empty() && choice.run_data_dir.empty())) return;
+    Result<LocalInstance> instance = LocalInstance::locate(fs::path{cluster.value()}.parent_path());
+    if (!instance) return;
+    const KeyChoice own = key_choice_of(instance.value().options);
+    if (std::error_code error; !choice.keystores.empty() && !fs::equivalent(choice.keystores, own.keystores, error)) return;
+    choice.keystores = own.keystores;
+    if (choice.passwords.empty() && choice.password_file.empty()) {
+        choice.passwords = own.passwords;
+        choice.password_file = own.password_file;
+    }
+    choice.instance = std::make_shared<const LocalInstance>(std::move(instance).value());
+}
+
 // Empty if no configuration file next to the key folder refers to it.
 Result<OptionValues> options_of_instance(const KeyChoice& choice) {
+    if (choice.instance) return choice.instance->options;
     if (!choice.instance_file.empty()) return read_instance_options(choice.instance_file);
     if (!choice.run_data_dir.empty()) return read_options_file(Layout{choice.run_data_dir}.file_of("primary").string());
     const std::string& keystores = choice.keystores;
@@ -329,10 +348,8 @@ std::vector<std::string> Installation::omissions() const {
 std::vector<duties::RegistryEntry> Installation::remote_entries() const {
     std::vector<duties::RegistryEntry> entries;
     for (const PublicKey& key : registry.keys()) {
-        const duties::KeyLocation location = registry.location(key);
-        const bool remote =
-            location == duties::KeyLocation::kKeymanagerRemote || location == duties::KeyLocation::kRemoteSigner;
-        if (remote && registry.may_sign(key)) entries.push_back(registry.find(key));
+        duties::RegistryEntry entry = registry.find(key);
+        if (is_at_remote_signer(entry) && registry.may_sign(key)) entries.push_back(std::move(entry));
     }
     return entries;
 }
@@ -341,7 +358,7 @@ void declare_keystores(OptionSet& set, KeyChoice& choice) {
     set.text({.name = "keystores",
               .value = "DIR",
               .help = "key folder of any validator client",
-              .standard = "that of `holdfast run`, or /etc/holdfast/keystores"},
+              .standard = "that of this machine's instance, or /etc/holdfast/keystores"},
              choice.keystores);
 }
 
@@ -349,12 +366,13 @@ void declare_data_dir(OptionSet& set, KeyChoice& choice, std::string& data_dir) 
     set.text({.name = "data-dir",
               .value = "DIR",
               .help = "data directory of `holdfast run` or of the instance, which holds the Keymanager API's keys and settings",
-              .standard = "from primary.toml or secondary.toml next to the key folder"},
+              .standard = "that of the instance that uses the key folder"},
              data_dir);
     set.check_with([&choice, &data_dir](Problems& problems) {
         const Result<void> used = use_run_installation(choice, data_dir);
         if (!used) problems.push_back("data-dir: " + used.error().message);
-        if (choice.keystores.empty()) choice.keystores = default_key_folder().string();
+        if (used) use_local_instance(choice, data_dir);
+        if (choice.keystores.empty() && !choice.instance) choice.keystores = default_key_folder().string();
     });
 }
 
@@ -418,10 +436,12 @@ Result<Installation> find_installed_keys(const KeyChoice& choice, const std::str
     return locate_installation(choice, data_dir, may_be_empty, InvalidSettings::kWarn);
 }
 
-void warn_not_included(const Installation& installation) {
+void warn_not_included(const Installation& installation, bool includes_remote_keys) {
     std::vector<std::string> parts = installation.omissions();
+    if (includes_remote_keys) std::erase(parts, kUnlistedSignerKeys);
     if (!installation.folder.settings_problem.empty()) parts.push_back(installation.folder.settings_problem);
-    const std::vector<duties::RegistryEntry> remote = installation.remote_entries();
+    const std::vector<duties::RegistryEntry> remote =
+        includes_remote_keys ? std::vector<duties::RegistryEntry>{} : installation.remote_entries();
     const auto of_api = static_cast<std::size_t>(
         std::ranges::count(remote, duties::KeyLocation::kKeymanagerRemote, &duties::RegistryEntry::location));
     if (of_api > 0) parts.push_back(std::to_string(of_api) + " remote keys of the Keymanager API");

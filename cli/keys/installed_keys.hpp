@@ -40,7 +40,8 @@ struct Installation {
     [[nodiscard]] std::vector<duties::RegistryEntry> remote_entries() const;
 };
 
-// Declares --keystores. Without it, the folder is that of a `holdfast run` installation, or else the default one.
+// Declares --keystores. Without it, the folder is that of this machine's instance, which may have none, or else the default
+// one.
 void declare_keystores(OptionSet& set, KeyChoice& choice);
 // Declares --data-dir for the functions below, and completes `choice` before any check that is declared later. If the keys
 // belong to a `holdfast run` installation, `choice` gets its passwords and configuration, and `data_dir` becomes its primary's.
@@ -71,6 +72,6 @@ void warn_not_included(const std::vector<std::string>& parts);
 [[nodiscard]] Result<Installation> find_installed_keys(const KeyChoice& choice, const std::string& data_dir,
                                                        bool may_be_empty = false);
 // Warns on standard error about all that `folder.keys` lacks.
-void warn_not_included(const Installation& installation);
+void warn_not_included(const Installation& installation, bool includes_remote_keys = false);
 
 }  // namespace holdfast::cli

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 
 #include "cli/prompter.hpp"
@@ -11,13 +12,16 @@
 
 namespace holdfast::cli {
 
+struct LocalInstance;
+
 // The fields correspond to the instance options of the same names.
 struct KeyChoice {
     std::string keystores{};
     std::string passwords{};
     std::string password_file{};
-    std::string run_data_dir{};   // of the `holdfast run` installation that owns these keys; empty: none
-    std::string instance_file{};  // the configuration of the instance that uses them, if it is known
+    std::string run_data_dir{};                       // of the `holdfast run` installation that owns these keys; empty: none
+    std::string instance_file{};                      // the configuration of the instance that uses them, if it is known
+    std::shared_ptr<const LocalInstance> instance{};  // this machine's, if these are its keys
 
     void check(Problems& problems) const;
     // Reads the folder without decrypting anything.

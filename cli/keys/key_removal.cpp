@@ -1,6 +1,9 @@
 #include "cli/keys/key_removal.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <iterator>
 #include <span>
 
@@ -200,7 +203,8 @@ Result<void> remove_copied_files(const Installation& installation, const Removal
             keys.push_back(*file.named);
         }
     }
-    if (!keys.empty()) {
+    removal.folder_is_read_only = plan.running && ::access(plan.keystores.c_str(), W_OK) != 0 && errno == EROFS;
+    if (!keys.empty() && !removal.folder_is_read_only) {
         HOLDFAST_TRY(signing::remove_keys(keys, removable, plan.keystores));
     }
     std::error_code error;
@@ -257,6 +261,8 @@ std::string lift_command(const Connection& connection, const RemovalPlan& plan) 
         if (!value.empty()) command += std::string{" --"} + option + " " + shell_word(value);
     };
     add("cluster", connection.cluster_file);
+    // Only an operator may lift a halt.
+    if (connection.acts_as_instance) return command;
     add("operator", connection.person);
     add("ca", connection.ca);
     add("certificate", connection.certificate);

@@ -42,6 +42,7 @@ struct Removal {
     std::size_t left_in_store{0};        // because the instance is not running
     Json::Value response{};              // of the running instance
     std::set<std::string> files_left{};  // that still hold one of the keys
+    bool folder_is_read_only{false};     // as a mounted Secret is
 };
 
 // A failure says whether the keys are halted, and how to go on or back.

@@ -254,6 +254,7 @@ int run_keys_add(const Words& words) {
                   "Run it on the machine of either instance. Stop and disable the previous client first.\n\n"
                   "Exit codes: 0 done, 3 done but the other instance has not confirmed it or a key is disabled,\n"
                   "1 a key was not added, 2 usage error or invalid slashing-protection file.\n"};
+    options.connection.without_operator = act_as_instance;
     declare_key_source(set, options, Identity::Need::kCluster);
     std::string fee_recipient;
     set.text({.name = "fee-recipient",
@@ -271,7 +272,7 @@ int run_keys_add(const Words& words) {
     Words none;
     if (const auto code = read_words(set, {.program = kAddProgram}, words, none)) return *code;
     const Result<LocalInstance> instance =
-        LocalInstance::find(std::filesystem::path{options.connection.cluster_file}.parent_path());
+        LocalInstance::locate(std::filesystem::path{options.connection.cluster_file}.parent_path());
     if (!instance) return fail(kAddProgram, instance.error().message);
     const Result<Json::Value> running = instance.value().call("GET", "/v1/settings");
     if (!running) return fail(kAddProgram, running.error().message + "; nothing was changed");

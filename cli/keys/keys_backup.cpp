@@ -11,6 +11,7 @@
 #include "cli/keys/keys_commands.hpp"
 #include "cli/keys/keystore_search.hpp"
 #include "cli/keys/removal_checks.hpp"
+#include "cli/pair/local_instance.hpp"
 #include "cli/protection/signing_instances.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/json_writer.hpp"
@@ -175,6 +176,7 @@ void declare_backup(OptionSet& set, BackupOptions& options) {
                 .help = "omit the slashing-protection data, and do not contact the protectors",
                 .in_file = false},
                options.without_history);
+    options.connection.without_operator = act_as_instance;
     options.connection.declare(set, Identity::Need::kIfThere);
     set.check_with([&options](Problems& problems) {
         check_outside_removed_keys(options.to, problems);

@@ -38,7 +38,8 @@ struct DeleteOptions {
 
 // The instance of this machine, if the key folder is its own.
 std::optional<LocalInstance> instance_of_folder(const DeleteOptions& options) {
-    Result<LocalInstance> instance = LocalInstance::find(std::filesystem::path{options.connection.cluster_file}.parent_path());
+    Result<LocalInstance> instance =
+        LocalInstance::locate(std::filesystem::path{options.connection.cluster_file}.parent_path());
     if (!instance) return std::nullopt;
     const std::string folder = option_text(instance.value().options, "keystores");
     std::error_code error;
@@ -49,7 +50,7 @@ std::optional<LocalInstance> instance_of_folder(const DeleteOptions& options) {
 
 Result<Installation> installation_to_change(const DeleteOptions& options, RemovalPlan& plan) {
     KeyChoice choice = options.from;
-    const auto local = LocalInstance::find(std::filesystem::path{options.connection.cluster_file}.parent_path());
+    const auto local = LocalInstance::locate(std::filesystem::path{options.connection.cluster_file}.parent_path());
     if (!local && local.error().code == ErrorCode::kRefused && !options.while_running)
         return failure(ErrorCode::kRefused,
                        local.error().message + ".\n" +
@@ -58,8 +59,7 @@ Result<Installation> installation_to_change(const DeleteOptions& options, Remova
         plan.store = std::filesystem::path{option_text(local.value().options, "data-dir")} / keymanager::kStoreFolder;
     if (std::optional<LocalInstance> instance = instance_of_folder(options)) {
         if (choice.passwords.empty() && choice.password_file.empty()) choice = key_choice_of(instance->options);
-        choice.instance_file =
-            std::filesystem::path{options.connection.cluster_file}.replace_filename(instance->part + ".toml");
+        choice.instance = std::make_shared<const LocalInstance>(*instance);
         if (!options.while_running && instance->call("GET", "/v1/settings")) plan.running = std::move(instance);
     }
     if (!plan.running && !options.while_running && signing::folder_in_use(options.from.keystores)) {
@@ -273,7 +273,9 @@ Result<int> delete_keys(const DeleteOptions& options, const Words& operands) {
     }
     HOLDFAST_TRY(const Removal removal, remove_installed_keys(options.connection, installation, plan));
     for (const std::string& file : removal.files_left)
-        print_warning(file + " also contains one of these keys: remove it with the client that wrote it");
+        print_warning(file + (removal.folder_is_read_only
+                                  ? " is in a read-only folder: remove it from that folder's source"
+                                  : " also contains one of these keys: remove it with the client that wrote it"));
     if (removal.left_in_store > 0)
         print_warning("the instance's data directory still has " + count_text(removal.left_in_store, "halted key") +
                       ": start the instance and repeat this command");
@@ -322,13 +324,14 @@ void declare_delete(OptionSet& set, DeleteOptions& options) {
                options.while_running);
     set.toggle({.name = "all", .help = "stop and move all keys, to leave Holdfast", .in_file = false}, options.all);
     set.toggle({.name = "yes", .help = "with --all: skip the confirmation on a terminal", .in_file = false}, options.yes);
+    options.connection.without_operator = act_as_instance;
     options.connection.declare(set);
     set.set_common({"to", "all"});
     set.check_with([&options](Problems& problems) {
         // The key folder of `holdfast run`, or of an installation below another root.
         std::error_code error;
         if (options.from.keystores == default_key_folder() && !std::filesystem::exists(options.from.keystores, error)) {
-            const auto instance = LocalInstance::find(std::filesystem::path{options.connection.cluster_file}.parent_path());
+            const auto instance = LocalInstance::locate(std::filesystem::path{options.connection.cluster_file}.parent_path());
             if (instance && instance.value().options.contains("keystores"))
                 options.from.keystores = option_text(instance.value().options, "keystores");
         }

@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "cli/pair/instance_client.hpp"
+#include "cli/pair/served_entry.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/shell_word.hpp"
 #include "cli/unfinished_setup.hpp"
+#include "healthcheck/routes.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/release.hpp"
@@ -16,6 +18,8 @@ namespace holdfast::cli {
 
 namespace {
 
+constexpr Duration kReadLimit = std::chrono::seconds{30};
+
 // Before step 1, the machine signs alone, and the others later copy its records, keys and settings.
 bool is_changing_cluster(const Layout& layout) {
     const Result<OptionValues> protector = read_options_file(layout.file_of("protector").string());
@@ -23,6 +27,30 @@ bool is_changing_cluster(const Layout& layout) {
     const auto* cluster = std::get_if<protection::Cluster>(&loaded);
     std::error_code error;
     return cluster == nullptr || cluster->members.size() > 1 || std::filesystem::exists(rollback_export(layout), error);
+}
+
+Result<LocalInstance> ask_instance_at(const std::filesystem::path& socket) {
+    LocalInstance instance{.address = socket_address(socket.string()), .has_file = false};
+    HOLDFAST_TRY(const std::string body, InstanceClient{instance.address}.get("/v1/options", kReadLimit));
+    HOLDFAST_TRY(const Json::Value document, parse_object(body));
+    instance.part = text_in(document, "role");
+    const Json::Value& options = part(document, "options");
+    for (auto option = options.begin(); option != options.end(); ++option) {
+        OptionValue& value = instance.options[option.name()];
+        if (!option->isArray()) value = OptionValue::text(text_of(*option));
+        if (option->isArray()) value.form = OptionValue::Form::kList;
+        for (const Json::Value& item : items(*option)) value.items.push_back(text_of(item));
+    }
+    instance.options = with_stored_nodes(std::move(instance.options));
+    return instance;
+}
+
+// A command for another installation must not reach this machine's instance.
+bool belongs_to(const LocalInstance& instance, const std::filesystem::path& settings) {
+    std::error_code error;
+    if (settings == Layout{}.settings() && !std::filesystem::exists(Layout{}.cluster_file(), error)) return true;
+    const std::filesystem::path cluster = option_text(instance.options, "cluster");
+    return std::filesystem::equivalent(cluster.parent_path(), settings.empty() ? "." : settings, error);
 }
 
 }  // namespace
@@ -50,6 +78,22 @@ Result<LocalInstance> LocalInstance::find(const std::filesystem::path& settings,
                                              "; run this on the machine of an instance");
 }
 
+Result<LocalInstance> LocalInstance::locate(const std::filesystem::path& settings, bool changes_only_settings) {
+    Result<LocalInstance> configured = find(settings, changes_only_settings);
+    if (configured || configured.error().code != ErrorCode::kNotFound) return configured;
+    std::vector<LocalInstance> running;
+    std::error_code error;
+    for (const std::filesystem::directory_entry& entry : std::filesystem::directory_iterator{run_folder(), error}) {
+        if (entry.path().extension() != ".sock") continue;
+        Result<LocalInstance> instance = ask_instance_at(entry.path());
+        if (instance && belongs_to(instance.value(), settings)) running.push_back(std::move(instance).value());
+    }
+    if (running.size() == 1) return std::move(running.front());
+    return failure(ErrorCode::kNotFound, "there is no primary.toml or secondary.toml in " + settings.string() + ", and " +
+                                             (running.empty() ? "no instance responds" : "several instances respond") + " in " +
+                                             run_folder() + "; run this on the machine or in the container of an instance");
+}
+
 Result<Json::Value> LocalInstance::call(const std::string& method, const std::string& path, std::string body) const {
     constexpr Duration kChangeLimit = std::chrono::minutes{5};
     InstanceClient client{address};
@@ -59,17 +103,27 @@ Result<Json::Value> LocalInstance::call(const std::string& method, const std::st
     return failure(ErrorCode::kRefused, describe_unsupported_release("the running " + part));
 }
 
-Result<std::set<PublicKey>> LocalInstance::enabled_keys() const {
-    std::set<PublicKey> keys;
+Result<std::vector<duties::RegistryEntry>> LocalInstance::entries() const {
+    InstanceClient client{address};
+    std::vector<duties::RegistryEntry> all;
     for (std::string query;;) {
-        HOLDFAST_TRY(const Json::Value listed, call("GET", "/v1/validators" + query));
-        if (items(listed["validators"]).empty()) return keys;
+        HOLDFAST_TRY(const std::string body, client.get(std::string{healthcheck::route::kRegistry.path} + query, kReadLimit));
+        HOLDFAST_TRY(const Json::Value listed, parse_object(body));
+        if (items(listed["validators"]).empty()) return all;
         for (const Json::Value& entry : listed["validators"]) {
-            HOLDFAST_TRY(const PublicKey key, parse_hex<PublicKey>(text_in(entry, "pubkey")));
-            if (text_in(entry, "status") == "enabled") keys.insert(key);
-            query = "?after=" + to_hex(key);
+            HOLDFAST_TRY(all.emplace_back(), read_served_entry(entry));
+            query = "?after=" + text_in(entry, "pubkey");
         }
     }
+}
+
+Result<std::set<PublicKey>> LocalInstance::enabled_keys() const {
+    HOLDFAST_TRY(const std::vector<duties::RegistryEntry> all, entries());
+    std::set<PublicKey> keys;
+    for (const duties::RegistryEntry& entry : all) {
+        if (entry.key && entry.status == duties::KeyStatus::kEnabled) keys.insert(*entry.key);
+    }
+    return keys;
 }
 
 std::string LocalInstance::unconfirmed(const Json::Value& response) const {
@@ -101,6 +155,17 @@ std::string leaving_during_growth(const std::filesystem::path& settings) {
            "the new secondary can sign with them. To use them in another client without finishing, first run `holdfast "
            "protection halt KEY... --cluster " +
            shell_word(cluster) + "`, and then `holdfast protection export FILE` with the same option";
+}
+
+void act_as_instance(Identity& identity, const std::filesystem::path& folder) {
+    const Result<LocalInstance> instance = LocalInstance::locate(folder);
+    if (!instance) return;
+    const OptionValues& options = instance.value().options;
+    identity.acts_as_instance = true;
+    identity.person = options.contains("instance") ? option_text(options, "instance") : instance.value().part;
+    identity.ca = option_text(options, "ca");
+    identity.certificate = option_text(options, "certificate");
+    identity.key = option_text(options, "key");
 }
 
 InstanceAddress socket_address(const std::string& path) { return {path, "http://localhost", path, {}}; }

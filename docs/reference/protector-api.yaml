@@ -677,8 +677,8 @@ paths:
     get:
       operationId: exportInterchange
       summary: Export slashing-protection data
-      description: For operators. An EIP-3076 file, version 5.
-      x-roles: [operator]
+      description: For operators, and for commands that run beside an instance. An EIP-3076 file, version 5.
+      x-roles: [instance, operator]
       x-any-time: true
       parameters:
         - $ref: '#/components/parameters/Cluster'

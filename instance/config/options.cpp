@@ -283,6 +283,7 @@ OptionSet declare_options(Settings& settings) {
                         "builder", "attestation-threshold", "listen", "control-listen", "keymanager-listen", "notify",
                         "log-level", "check"});
     options.record_sources_in(settings.option_sources);
+    options.record_in(settings.given_options);
     return options;
 }
 

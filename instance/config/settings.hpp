@@ -151,6 +151,7 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
     std::uint64_t history{0};  // days for which it is kept what the validators earned; 0: it isn't recorded
 
     OptionSet::Sources option_sources;
+    OptionValues given_options;  // from all sources
     // Of notify; by read_receivers().
     std::vector<Receiver> receivers;
     // Of cluster_file; by read_cluster().

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "healthcheck/other_instance.hpp"
+#include "instance/config/options_document.hpp"
 #include "instance/failover/drill.hpp"
 #include "instance/keymanager/pairing_query.hpp"
 #include "instance/program/failover_runtime.hpp"
@@ -43,9 +44,12 @@ void ControlRoutes::add_drill(healthcheck::Router& router) {
 
 void ControlRoutes::add_key_management(healthcheck::Router& router) {
     namespace route = healthcheck::route;
-    for (const healthcheck::Route& one : {route::kKeys, route::kSettings}) {
+    for (const healthcheck::Route& one : {route::kKeys, route::kSettings, route::kExits}) {
         router.add(one, [this](net::ServerRequest& request) { return manage_keys(std::move(request), true); });
     }
+    router.add(route::kOptions, [this](const healthcheck::RoutedRequest&) -> net::Reply {
+        return net::make_response(200, "application/json", render_options_document(context_.settings));
+    });
     if (context_.settings.data_dir.empty()) return;
     router.add(route::kKeySync, [this](net::ServerRequest& request) { return sync_keys(std::move(request)); });
     router.add(route::kPairing, [this](const healthcheck::RoutedRequest& request) {

@@ -67,8 +67,6 @@ int run_main(int argc, char** argv, Part part, const RoleMaker& make_role) {
     const std::vector<std::string> arguments{argv + 1, argv + argc};
     Settings settings{part};
     OptionSet options = declare_options(settings);
-    OptionValues given;
-    options.record_in(given);
     // The files of a DV node are left to its own program, because a pipe can be read only once.
     options.check_with([&settings](Problems& problems) {
         if (!settings.has_dv_options()) complete_settings(settings, problems);
@@ -77,6 +75,7 @@ int run_main(int argc, char** argv, Part part, const RoleMaker& make_role) {
     // That program would not see the mistakes in a configuration that came through a pipe.
     const bool is_final = std::holds_alternative<Problems>(outcome) && has_config_pipe(settings);
     if (settings.has_dv_options() && !is_final) {
+        OptionValues given = settings.given_options;
         for (const OptionInfo& option : options.options()) {
             if (!option.in_file) given.erase(option.name);
         }

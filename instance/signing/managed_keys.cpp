@@ -12,6 +12,7 @@
 #include "shared/base/random.hpp"
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/text.hpp"
+#include "shared/beacon/messages/exits.hpp"
 #include "shared/ethereum/gas_limit.hpp"
 #include "shared/ethereum/ssz.hpp"
 #include "shared/ethereum/voluntary_exit.hpp"
@@ -326,9 +327,8 @@ Task<Result<ethereum::SignedVoluntaryExit>> ManagedKeys::sign_exit(PublicKey key
     const Result<std::vector<signing::SignedKey>> made =
         co_await hooks_.signer()->sign(std::move(message), std::move(keys), signing::Urgency::kAhead);
     if (!made) co_return made.error();
-    log_warn(
-        "Signed a voluntary exit of validator {} for the Keymanager API, valid from epoch {}; anyone who has it can submit it",
-        to_string(exit.validator_index), to_string(exit.epoch));
+    log_warn("Signed a voluntary exit of validator {} on request, valid from epoch {}; anyone who has it can submit it",
+             to_string(exit.validator_index), to_string(exit.epoch));
     co_return ethereum::SignedVoluntaryExit{exit, made.value().front().signature};
 }
 
@@ -340,8 +340,20 @@ Task<net::Reply> ManagedKeys::answer(net::ServerRequest request) {
 
 Task<net::Reply> ManagedKeys::answer_locally(net::ServerRequest request) {
     if (backends_.local == nullptr) co_return net::make_error(503, "starting: the keys are not loaded yet");
+    if (request.path == healthcheck::route::kExits.path) co_return co_await answer_exit(std::move(request));
     net::Reply reply = co_await local_api_.answer(std::move(request));
     co_return reply;
+}
+
+// For `holdfast exit`, which cannot reach a remote signer.
+Task<net::Reply> ManagedKeys::answer_exit(net::ServerRequest request) {
+    const Result<PublicKey> key = parse_hex<PublicKey>(request.parameter("pubkey").value_or(""));
+    const Result<std::uint64_t> number = parse_decimal(request.parameter("epoch").value_or(""));
+    if (!key || !number) co_return net::make_error(400, "expected the parameters pubkey and epoch");
+    const std::optional<Epoch> epoch = Epoch{number.value()};
+    const Result<ethereum::SignedVoluntaryExit> exit = co_await sign_exit(key.value(), epoch);
+    if (!exit) co_return net::make_error(409, exit.error().message);
+    co_return net::make_response(kOk, "application/json", beacon::encode_exit(exit.value()));
 }
 
 Task<Result<std::string>> ManagedKeys::token() {

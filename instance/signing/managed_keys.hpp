@@ -130,6 +130,7 @@ private:
     void add(const signing::LoadedKeys& keys);
     [[nodiscard]] std::map<PublicKey, std::string> without_disabled(std::map<PublicKey, std::string> keys) const;
     Task<Result<ethereum::SignedVoluntaryExit>> sign_exit(PublicKey key, std::optional<Epoch> epoch);
+    Task<net::Reply> answer_exit(net::ServerRequest request);
     Task<Result<std::string>> token();
     // Both instances' tags; empty if either has none.
     [[nodiscard]] std::string pair_sync_tag() const;

@@ -49,6 +49,8 @@ INSTANCE_ROUTES = [
     ("POST", "/v1/keymanager/letters", {"instance", "loopback with token"}, {400}, 8 * MIB),
     ("GET", "/v1/keymanager/pairing", CONTROL, {400}, SMALL),
     ("POST DELETE", "/v1/keys", {"socket"}, {400}, 64 * MIB),
+    ("POST", "/v1/exits", {"socket"}, {400}, SMALL),
+    ("GET", "/v1/options", {"socket"}, {200}, SMALL),
     ("GET POST", "/v1/settings", {"socket"}, {200, 400}, 64 * MIB),
 ]
 PRIMARY_ROUTES = [
@@ -66,9 +68,8 @@ PROTECTOR_ROUTES = {
     "instance": ["POST /v1/attestations", "POST /v1/attestations/preview", "POST /v1/blocks", "POST /v1/generations",
                  "POST /v1/heartbeats", "GET /v1/heartbeats"],
     "instance operator": ["POST /v1/halts", "POST /v1/halts/exchange", "POST /v1/disputes", "POST /v1/interchange",
-                          "GET /v1/links?member=p1&port=0"],
-    "operator": ["DELETE /v1/halts", "POST /v1/validators", "POST /v1/resume", "POST /v1/complete", "POST /v1/check",
-                 "GET /v1/interchange"],
+                          "GET /v1/interchange", "GET /v1/links?member=p1&port=0"],
+    "operator": ["DELETE /v1/halts", "POST /v1/validators", "POST /v1/resume", "POST /v1/complete", "POST /v1/check"],
     "witness": ["POST /v1/peers", "GET /v1/records"],
     "witness instance": ["GET /v1/records?target_epoch=1", "GET /v1/shutdowns", "POST /v1/shutdowns"],
     "witness instance operator": [f"GET /v1/records?pubkey={KEY}", "GET /v1/records?halted=true", "GET /v1/instances",

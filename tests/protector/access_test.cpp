@@ -55,7 +55,8 @@ TEST(Access, Instance) {
     EXPECT_EQ(allowed("instance/primary"),
               with({"POST /v1/attestations", "POST /v1/blocks", "POST /v1/generations", "POST /v1/heartbeats",
                     "GET /v1/heartbeats", "POST /v1/halts", "GET /v1/records?target_epoch=3", "GET /v1/records?x=1&pubkey=0x00",
-                    "GET /v1/records?halted=true", "POST /v1/interchange", "POST /v1/disputes", "POST /v1/halts/exchange"}));
+                    "GET /v1/records?halted=true", "GET /v1/interchange", "POST /v1/interchange", "POST /v1/disputes",
+                    "POST /v1/halts/exchange"}));
 }
 
 TEST(Access, Member_ReadsAllRecords) {

@@ -119,6 +119,20 @@ std::string verdict_text(const Layout& layout, const std::vector<std::string>& p
     return screen.text(false) + "\n";
 }
 
+// An instance without a configuration file, as in a container, is checked by its own list of problems.
+int check_running_instance(const LocalInstance& instance) {
+    Result<InstanceStatus> status = fetch_status(instance.address);
+    if (!status) return fail(kCheckProgram, status.error().message);
+    Findings findings;
+    report_all_problems(instance.part, status.value(), findings);
+    std::vector<SeenInstance> instances(1);
+    instances.front().status = std::move(status).value();
+    Screen screen;
+    show_verdict(screen, instances, wall_now());
+    print_text(screen.text(false) + "\n" + findings.text());
+    return findings.failure_count() == 0 ? kExitDone : kExitFailed;
+}
+
 }  // namespace
 
 int run_check(const Words& words) {
@@ -139,6 +153,12 @@ int run_check(const Words& words) {
     if (parts.empty()) {
         if (const std::string advice = how_to_finish_installation(layout); !advice.empty())
             return fail(kCheckProgram, "the installation of this machine is unfinished: " + advice);
+        if (const Result<LocalInstance> running = LocalInstance::locate(layout.settings())) {
+            if (!test_notifications) return check_running_instance(running.value());
+            return complain(kCheckProgram,
+                            {"test-notifications: needs a configuration file; run holdfast-" + running.value().part +
+                             " --check --test-notifications with the instance's arguments"});
+        }
         return fail(kCheckProgram, "neither a protector nor an instance is set up in " + layout.settings().string() +
                                        "; run `holdfast setup` first");
     }

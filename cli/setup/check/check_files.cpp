@@ -7,6 +7,7 @@
 
 #include "cli/certificates.hpp"
 #include "cli/keys/installed_keys.hpp"
+#include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
@@ -86,6 +87,24 @@ void check_configuration_mode(const Layout& layout, const fs::path& file, Findin
     findings.note("other users can read " + file.string() + ", including any secrets in its URLs", chown + "chmod 600 " + word);
 }
 
+// Whether the configuration names it as the key for a beacon node or a signer, which have their own CAs.
+bool is_key_for_other_service(const Layout& layout, const fs::path& key) {
+    for (const auto& [part, option] : {std::pair{"primary", "remote-signer-key"},
+                                       {"secondary", "remote-signer-key"},
+                                       {"primary", "beacon-node-key"},
+                                       {"secondary", "beacon-node-key"},
+                                       {"signer", "server-key"}}) {
+        const Result<OptionValues> options = read_options_file(layout.file_of(part).string());
+        if (!options) continue;
+        for (const std::string& item : option_list(options.value(), option)) {
+            // FILE, or `URL FILE`.
+            std::error_code error;
+            if (fs::equivalent(item, key, error) || fs::equivalent(item.substr(item.find(' ') + 1), key, error)) return true;
+        }
+    }
+    return false;
+}
+
 void check_pair(const Layout& layout, const fs::path& key, const std::string& authority, WallTime now, Findings& findings) {
     fs::path file = key;
     file.replace_extension(".pem");
@@ -162,7 +181,8 @@ void check_leftover_secrets(const Layout& layout, Findings& findings) {
 }
 
 void check_certificates(const Layout& layout, WallTime now, Findings& findings) {
-    const std::vector<fs::path> keys = files_in(layout.settings(), ".key");
+    std::vector<fs::path> keys = files_in(layout.settings(), ".key");
+    std::erase_if(keys, [&layout](const fs::path& key) { return is_key_for_other_service(layout, key); });
     if (keys.empty()) return;
     const auto authority = read_file((layout.settings() / "ca.pem").string(), kPemBytesMax);
     if (!authority) return findings.fail(authority.error().message, "copy ca.pem from the cluster folder to this machine");

@@ -192,16 +192,20 @@ std::vector<page::Problem> join(std::vector<page::Problem> listed, const std::ve
     return listed;
 }
 
+void report_if_healthy(const std::string& part, const InstanceStatus& status, Findings& findings) {
+    const bool healthy = std::ranges::all_of(
+        status.health.checks, [](const healthcheck::CheckState& check) { return check.ok || check.planned_until; });
+    if (healthy && !status.health.keys_removed && status.health.state != "starting")
+        findings.pass("the " + part + " is healthy, and " + (status.health.on_duty ? "active" : "on standby"));
+}
+
 void report_problems(const std::string& part, const InstanceStatus& status, const std::vector<page::Problem>& probed,
                      Findings& findings) {
     std::vector<page::Problem> problems = problems_of(status);
     if (!problems.empty()) findings.mention_listed_problems();
     std::erase_if(problems, [&status](const page::Problem& one) { return is_checked_directly(one, status); });
     report_list(join(std::move(problems), probed), findings);
-    const bool healthy = std::ranges::all_of(
-        status.health.checks, [](const healthcheck::CheckState& check) { return check.ok || check.planned_until; });
-    if (healthy && !status.health.keys_removed && status.health.state != "starting")
-        findings.pass("the " + part + " is healthy, and " + (status.health.on_duty ? "active" : "on standby"));
+    report_if_healthy(part, status, findings);
 }
 
 // False also if either side does not know its keys.
@@ -278,6 +282,11 @@ std::vector<page::Problem> check_members(const Layout& layout, const std::string
     report_quorum(members, cluster.quorum, findings);
     if (part == "protector") report_list(problems, findings);
     return problems;
+}
+
+void report_all_problems(const std::string& part, const InstanceStatus& status, Findings& findings) {
+    report_list(problems_of(status), findings);
+    report_if_healthy(part, status, findings);
 }
 
 void check_duty_during_switch(const Layout& layout, const std::string& next_step, Findings& findings) {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "cli/layout.hpp"
+#include "cli/pair/status_text.hpp"
 #include "cli/setup/check/findings.hpp"
 #include "cli/setup/machine/services.hpp"
 #include "shared/page/components.hpp"
@@ -15,6 +16,8 @@ namespace holdfast::cli {
 // none. Returns the protectors' problems for check_instance(), and reports them itself if `part` is "protector".
 std::vector<page::Problem> check_members(const Layout& layout, const std::string& part, const std::string& who,
                                          const std::string& own, const Services& services, Findings& findings);
+// For an instance whose files are not checked.
+void report_all_problems(const std::string& part, const InstanceStatus& status, Findings& findings);
 // While `holdfast setup grow` moves the primary to another cluster, the two instances differ and restart by design. Checks only
 // that one of them is on duty and healthy.
 void check_duty_during_switch(const Layout& layout, const std::string& next_step, Findings& findings);

@@ -74,6 +74,10 @@ std::vector<std::string> option_list(const OptionValues& options, const std::str
 
 Result<OptionValues> read_instance_options(const fs::path& file) {
     HOLDFAST_TRY(OptionValues options, read_options_file(file.string()));
+    return with_stored_nodes(std::move(options));
+}
+
+OptionValues with_stored_nodes(OptionValues options) {
     const instance::NodeList configured{option_list(options, "beacon-nodes"), threshold_in(options)};
     const Result<instance::NodeList> nodes = instance::read_stored_nodes(option_text(options, "data-dir"), configured);
     if (!nodes || nodes.value() == configured) return options;  // the instance reports a damaged file

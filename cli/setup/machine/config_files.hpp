@@ -41,6 +41,7 @@ struct InstancePlan {
 
 // An instance's options, with the beacon nodes that `holdfast set` has stored in place of the file's.
 [[nodiscard]] Result<OptionValues> read_instance_options(const std::filesystem::path& file);
+[[nodiscard]] OptionValues with_stored_nodes(OptionValues options);
 
 // Fails with the first problem of the file.
 [[nodiscard]] Result<protection::Cluster> read_cluster_file(const std::filesystem::path& file);

@@ -259,6 +259,8 @@ int change_nodes(const SetOptions& options, const LocalInstance& local) {
     if (std::filesystem::exists(layout.file_of("run"), error)) {
         return complain(kSetProgram, {"beacon-nodes: `holdfast run` takes them from its options; change those and restart it"});
     }
+    if (!local.has_file)
+        return complain(kSetProgram, {"beacon-nodes: this instance has them as arguments; change those and restart it"});
     instance::NodeChange change = options.nodes;
     if (!options.changes_both_lists()) {
         const std::size_t before = option_list(local.options, "beacon-nodes").size();
@@ -303,7 +305,7 @@ int run_set(const Words& words) {
                     .repeatable = {"unset", "validators", "beacon-nodes", "add-beacon-node", "remove-beacon-node", "notify",
                                    "builder-urls"}};
     if (const auto code = read_words(set, form, words, none)) return *code;
-    const Result<LocalInstance> instance = LocalInstance::find(options.target.layout().settings(), true);
+    const Result<LocalInstance> instance = LocalInstance::locate(options.target.layout().settings(), true);
     if (!instance) return fail(kSetProgram, instance.error().message);
     if (!options.alarms.empty()) return set_alarms(kSetProgram, options.alarms, instance.value());
     if (options.changes_nodes()) return change_nodes(options, instance.value());
