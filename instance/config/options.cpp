@@ -193,6 +193,11 @@ void add_listeners(OptionSet& options, Settings& settings) {
          .help = "permanently retired instances, whose confirmation is not awaited when the Keymanager API deletes a key",
          .standard = "none"},
         settings.keymanager_retired);
+    options.text({.name = "pairing-secret-file",
+                  .value = "FILE",
+                  .help = "file with a secret that both instances share, so that a rebuilt machine pairs without an approval",
+                  .standard = "none"},
+                 settings.pairing_secret_file);
 }
 
 void add_primary(OptionSet& options, Settings& settings) {
@@ -304,6 +309,7 @@ void complete_settings(Settings& settings, Problems& problems) {
     if (settings.keystores.empty() && settings.remote_signers.empty() && !elsewhere) {
         problems.emplace_back("keystores: is required unless remote-signer is set");
     }
+    std::ranges::move(read_pairing_secret(settings), std::back_inserter(problems));
     std::ranges::move(read_receivers(settings), std::back_inserter(problems));
     std::ranges::move(read_proposers(settings), std::back_inserter(problems));
     std::ranges::move(find_problems(settings), std::back_inserter(problems));

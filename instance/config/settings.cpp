@@ -9,6 +9,7 @@
 #include <system_error>
 
 #include "healthcheck/drift.hpp"
+#include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/types.hpp"
@@ -362,6 +363,21 @@ std::string state_file(const Settings& settings, std::string_view suffix) {
     if (!settings.data_dir.empty()) return settings.data_dir + "/" + name;
     const std::string socket = settings.control_socket_path();
     return socket.empty() ? socket : socket.substr(0, socket.rfind('/') + 1) + name;
+}
+
+std::vector<std::string> read_pairing_secret(Settings& settings) {
+    // Whoever sees a proof can try guesses offline.
+    constexpr std::size_t kSecretBytesMin = 32;
+    constexpr std::size_t kSecretBytesMax = 4096;
+    if (settings.pairing_secret_file.empty()) return {};
+    if (settings.data_dir.empty()) return {"pairing-secret-file: needs data-dir, where the pairing is stored"};
+    Result<std::string> text = read_text_file(settings.pairing_secret_file, kSecretBytesMax);
+    if (!text) return {"pairing-secret-file: " + text.error().message};
+    settings.pairing_secret = std::move(text).value();
+    std::erase_if(settings.pairing_secret, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
+    if (settings.pairing_secret.size() >= kSecretBytesMin) return {};
+    return {"pairing-secret-file: " + settings.pairing_secret_file +
+            " must hold at least 32 random characters; create them with `openssl rand -hex 32`"};
 }
 
 void choose_token_file(Settings& settings) {

@@ -72,6 +72,8 @@ struct ListenerSettings {
     std::string keymanager_token_file;  // empty: by choose_token_file()
     bool keymanager_no_token{false};
     std::vector<std::string> keymanager_retired;  // names of instances that never come back
+    std::string pairing_secret_file;
+    std::string pairing_secret;  // by read_pairing_secret(); empty: none
 };
 
 // What blocks are to be like, and who is asked for them.
@@ -186,6 +188,8 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
 
 // Reads the cluster file, if one is named; what is wrong with it, one sentence each.
 [[nodiscard]] std::vector<std::string> read_cluster(Settings& settings);
+// Returns the problems of pairing_secret_file.
+[[nodiscard]] std::vector<std::string> read_pairing_secret(Settings& settings);
 // Reads who is to be notified; what is wrong, one sentence each.
 [[nodiscard]] std::vector<std::string> read_receivers(Settings& settings);
 // Puts together what blocks are to be like, and reads the files with what single keys want; what is wrong, one sentence each.

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "instance/keymanager/pairing_secret.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log.hpp"
@@ -62,6 +63,7 @@ Result<KeySync::Envelope> KeySync::parse(const PairingKey& own, const std::strin
         return failure(ErrorCode::kUnsupportedRelease, describe_unsupported_release(envelope.sender.name));
     HOLDFAST_TRY(envelope.sender.key, parse_pairing_key(text_in(object, "pairing_key")));
     envelope.has_changes = bool_in(object, "has_changes");
+    envelope.proof = text_in(object, "proof");
     // A message for the key of a replaced machine counts as a greeting.
     if (text_in(object, "to") == own.public_key()) {
         HOLDFAST_TRY(envelope.message, own.decrypt(envelope.sender.key, text_in(object, "encrypted")));
@@ -82,18 +84,20 @@ Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token, 
     Contact& sender = envelope.value().sender;
     sender.has_token = has_token;
     sender.is_configured = is_response;
+    sender.has_secret = is_valid_pairing_proof(secret_, sender, envelope.value().proof);
     if (sender.name == deps.instance) {
         co_return failure(ErrorCode::kRefused,
                           "both instances are named " + sender.name + "; set a different --instance on each");
     }
     // A paired instance needs no approval, so its messages are accepted while the disk hangs.
     const bool is_approved = approved && std::ranges::count(approved.value(), sender.key) > 0;
-    const PairingFacts facts{is_approved ? sender.key : "", deps.retired, unix_seconds_of(deps.clock.now())};
+    const PairingFacts facts{is_approved ? sender.key : "", deps.retired, unix_seconds_of(deps.clock.now()), !secret_.empty()};
     const Admission admission = admit(manager_.key_registry(), sender, facts);
     if (admission == Admission::kRefuse) {
         // The sender's key is not shown, so that the operator takes it from the machine that should have it.
-        const std::string advice =
-            "run `holdfast keys pair` on " + sender.name + ", and the command that it prints on " + deps.instance;
+        const std::string advice = !secret_.empty() ? "give both instances the same pairing-secret-file"
+                                                    : "run `holdfast keys pair` on " + sender.name +
+                                                          ", and the command that it prints on " + deps.instance;
         refusal_ = deps.instance + " is not paired with " + sender.name + " and refuses to synchronise keys with it. If " +
                    sender.name + " is your new or replaced machine, " + advice +
                    "; otherwise an instance certificate was stolen";
@@ -123,11 +127,17 @@ Task<Result<void>> KeySync::record(Contact sender, Admission admission) {
     co_return success();
 }
 
+void KeySync::write_sender(JsonWriter& text) const {
+    const Contact own{manager_.dependencies().instance, key_->public_key()};
+    text.member("from", own.name);
+    text.member("pairing_key", own.key);
+    if (!secret_.empty()) text.member("proof", pairing_proof(secret_, own));
+}
+
 std::string KeySync::greeting() const {
     JsonWriter text;
     text.object([&] {
-        text.member("from", manager_.dependencies().instance);
-        text.member("pairing_key", key_->public_key());
+        write_sender(text);
         text.member("has_changes", manager_.key_registry().changes() > 0);
     });
     return text.take_line();
@@ -142,8 +152,7 @@ Task<Result<std::string>> KeySync::write_message(Contact to) {
     if (!encrypted) co_return encrypted.error();
     JsonWriter text;
     text.object([&] {
-        text.member("from", manager_.dependencies().instance);
-        text.member("pairing_key", key_->public_key());
+        write_sender(text);
         text.member("to", to.key);
         text.member("encrypted", encrypted.value());
     });

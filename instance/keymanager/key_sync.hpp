@@ -3,6 +3,7 @@
 //   greeting   "from", "pairing_key" and "has_changes". It exchanges the public pairing keys
 //   encrypted  "from", "pairing_key", the recipient's key in "to", and the message in "encrypted"
 //
+// With a pairing secret, both also have "proof".
 // pairing.hpp decides whose messages are accepted. I/O thread only.
 #pragma once
 
@@ -10,17 +11,19 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "instance/keymanager/manager.hpp"
 #include "instance/keymanager/pairing.hpp"
+#include "shared/base/json_writer.hpp"
 #include "shared/signing/keymanager/pairing_key.hpp"
 
 namespace holdfast::keymanager {
 
 class KeySync {
 public:
-    // `manager` must outlive the object.
-    explicit KeySync(Manager& manager) : manager_{manager} {}
+    // `manager` must outlive the object. `secret`: the operator's pairing secret, if there is one.
+    explicit KeySync(Manager& manager, std::string secret = {}) : manager_{manager}, secret_{std::move(secret)} {}
 
     // After Manager::begin(), on an instance that takes part in key sync: loads or creates the pairing key. Until this has
     // succeeded, all messages are refused. `listens`: other instances can connect to this one.
@@ -44,9 +47,11 @@ private:
         Contact sender{};
         std::optional<std::string> message{};  // none for a greeting
         bool has_changes{false};               // in a greeting: the sender has keys or settings to synchronize
+        std::string proof{};                   // see pairing_secret.hpp
     };
 
     Manager& manager_;
+    std::string secret_;
     std::shared_ptr<const PairingKey> key_;
     std::optional<Contact> primary_;  // from its last response
     std::string refusal_;
@@ -61,6 +66,7 @@ private:
     // Turns kUnsupportedRelease into a refusal, and returns other errors unchanged.
     [[nodiscard]] Error note_unsupported(Error error);
     [[nodiscard]] std::string greeting() const;
+    void write_sender(JsonWriter& text) const;
 };
 
 }  // namespace holdfast::keymanager

@@ -8,9 +8,9 @@ Admission admit(const KeyRegistry& registry, const Contact& contact, const Pairi
     const PairingRecord& pairing = registry.pairing();
     const auto has_this_key = [&contact](const auto& partner) { return partner.second == contact.key; };
     if (std::ranges::any_of(pairing.keys, has_this_key)) return Admission::kPaired;
-    if (contact.has_token || contact.key == facts.approved) return Admission::kPair;
-    // From the first pairing on, nobody else is trusted on first use.
-    if (!pairing.keys.empty()) return Admission::kRefuse;
+    if (contact.has_token || contact.has_secret || contact.key == facts.approved) return Admission::kPair;
+    // With a secret, and from the first pairing on, nobody is trusted on first use.
+    if (facts.uses_secret || !pairing.keys.empty()) return Admission::kRefuse;
     // The registries of releases without pairing name only their partners.
     const bool synced_before = registry.partners().contains(contact.name) && !facts.retired.contains(contact.name);
     if (contact.is_configured || synced_before) return Admission::kPair;

@@ -16,12 +16,14 @@ struct Contact {
     std::string key{};          // its public pairing key
     bool has_token{false};      // both sides have the Keymanager token, which already gives access to the keys
     bool is_configured{false};  // we connected to it, at the address in --primary
+    bool has_secret{false};     // it has proved that it has our pairing secret
 };
 
 struct PairingFacts {
     std::string approved{};           // by the operator; may be empty
     std::set<std::string> retired{};  // --keymanager-retired
     std::uint64_t now{0};             // Unix time
+    bool uses_secret{false};          // --pairing-secret-file
 };
 
 enum class Admission : std::uint8_t {

@@ -106,7 +106,7 @@ private:
     WorkerPool decryption_pool_;
     keymanager::HttpProtectors protectors_;
     keymanager::Manager manager_;
-    keymanager::KeySync key_sync_{manager_};
+    keymanager::KeySync key_sync_{manager_, settings_.pairing_secret};
     keymanager::Api api_;
     keymanager::LocalApi local_api_{manager_, registry_, !settings_.cluster_node.empty()};
     signing::LoadedKeys loaded_;  // held until attach()

@@ -39,9 +39,9 @@ constexpr std::array<std::string_view, 2> kBeaconNodeOptions{"attestation-thresh
 // FILE or URL.
 constexpr std::array<std::string_view, 2> kFollowed{"proposer-settings", "fee-recipient-file"};
 // FILE, or `URL FILE`.
-constexpr std::array<std::string_view, 7> kNameFiles{
+constexpr std::array<std::string_view, 8> kNameFiles{
     "remote-signer-keys", "remote-signer-login",  "remote-signer-ca", "remote-signer-certificate",
-    "remote-signer-key",  "stakewise-relayer-ca", "stakewise-lock"};
+    "remote-signer-key",  "stakewise-relayer-ca", "stakewise-lock",   "pairing-secret-file"};
 
 template <class Names>
 bool is_among(const Names& names, std::string_view name) {
