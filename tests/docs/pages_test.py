@@ -12,7 +12,7 @@ FOREIGN = {
     "reuse-password", "builder-bid-compare-factor", "builder-endpoint", "builder-proposals", "builder-url", "builder.urls",
     "http-listen-host", "http-mev-relay", "ignore-missing", "keystore-dir", "keystore-password-dir", "keystore-password-file",
     "local-block-value-boost", "payload-builder", "payload-builder-url", "dataDir",
-    "data-binary", "entrypoint", "force-recreate", "from-file", "no-deps", "no-hooks", "rawfile", "build-arg", "variant",
+    "data-binary", "entrypoint", "force-recreate", "from-file", "no-deps", "rawfile", "build-arg", "variant",
     "customize-hook",
     "Xobol-dvt-integration-enabled", "data-path", "externalSigner.fetch", "externalSigner.urls", "gtest_filter", "key-config-path",
     "benchmark_filter", "benchmark_repetitions",

@@ -5,8 +5,8 @@ image: ""
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []  # names
 
-beaconNodes: []  # URLs
-feeRecipient: ""  # in quotes
+beaconNodes: []  # URLs, for each instance that has none of its own
+feeRecipient: ""  # in quotes; `none` sets no default, so that a key without its own address is reported
 graffiti: ""
 builder: false  # MEV-Boost
 doppelgangerDetection: true
@@ -23,6 +23,7 @@ secrets:
   admin: ""  # cluster.toml, ca.pem and one operator's files; if set, RELEASE-admin runs for `kubectl exec`
   keystores: ""  # keystores with NAME.txt or one password.txt; may stay empty with the Keymanager API
   notifications: ""  # notifications.toml, which sets notify, ping-url or both
+  pairing: ""  # pairing-secret, with which an instance pairs again after it has lost its volume
 
 # Keys of secrets.keystores or a remote signer need imported slashing-protection data, or one of these.
 history:
@@ -38,6 +39,24 @@ antiAffinity:
   required: true
   topologyKey: kubernetes.io/hostname
 
+podLabels: {}  # of all pods
+
+# A hook refuses an upgrade that could cost the quorum. Turn it off for an upgrade that repairs a pod.
+upgradeCheck:
+  enabled: true
+
+# For the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  interval: 15s
+  labels: {}
+
+# Admits only the release's own pods, and these lists of NetworkPolicy peers.
+networkPolicy:
+  enabled: false
+  statusFrom: []  # port 7770, for Prometheus
+  keymanagerFrom: []  # port 7500
+
 securityContext:
   runAsUser: 10001
   runAsGroup: 10001
@@ -46,6 +65,8 @@ securityContext:
 instances:
   # Differences from the primary that the secondary does not report. Only `cluster` and `chain` keep it from becoming ready.
   acceptDrift: [version]
+  primary: {beaconNodes: []}
+  secondary: {beaconNodes: []}
   extraArgs: []
   extraVolumes: []
   extraVolumeMounts: []
@@ -53,6 +74,11 @@ instances:
     requests: {cpu: 250m, memory: 512Mi}
     limits: {memory: 1Gi}
   storage: {size: 2Gi, className: null}
+  extraEnv: []
+  initContainers: []
+  serviceAccountName: ""  # an existing one
+  automountServiceAccountToken: false
+  podLabels: {}
   podAnnotations: {}
   nodeSelector: {}
   tolerations: []
@@ -65,6 +91,11 @@ protectors:
     requests: {cpu: 100m, memory: 128Mi}
     limits: {memory: 512Mi}
   storage: {size: 2Gi, className: null}
+  extraEnv: []
+  initContainers: []
+  serviceAccountName: ""  # an existing one
+  automountServiceAccountToken: false
+  podLabels: {}
   podAnnotations: {}
   nodeSelector: {}
   tolerations: []

@@ -9,12 +9,21 @@ ready() {
 }
 
 refuse() {
-    echo "$1. Fix that first, or skip this check with: helm upgrade --no-hooks"
+    echo "$1. Fix that first, or skip this check with the value upgradeCheck.enabled=false"
     status=1
 }
 
+unready=()
 for ((i = 0; i < protectors; i++)); do
-    ready "$release-protector-$i" || refuse "$release-protector-$i is not ready, and restarting another could cost the quorum"
+    ready "$release-protector-$i" || unready+=("$release-protector-$i")
+done
+# Argo CD runs this hook before the first installation too.
+if ((${#unready[@]} == protectors)); then
+    echo "No protector is ready, so there is no quorum to lose"
+    exit 0
+fi
+for pod in "${unready[@]}"; do
+    refuse "$pod is not ready, and restarting another could cost the quorum"
 done
 if ready "$release-instance-1" && ! ready "$release-instance-0"; then
     refuse "$release-instance-0 is not ready, and the upgrade would restart the only working instance first"

@@ -7,6 +7,11 @@ app.kubernetes.io/instance: {{ .root.Release.Name | quote }}
 app.kubernetes.io/component: {{ .component }}
 {{- end }}
 
+{{/* Also, optionally: values (the component's). The chart's own labels win, because selectors use them. */}}
+{{- define "holdfast.podLabels" -}}
+{{- merge (include "holdfast.labels" . | fromYaml) (dig "values" "podLabels" dict .) .root.Values.podLabels | toYaml }}
+{{- end }}
+
 {{- define "holdfast.metadata" -}}
 name: {{ .name | default (printf "%s-%s" .root.Release.Name .component) }}
 namespace: {{ .root.Release.Namespace | quote }}
@@ -24,7 +29,6 @@ labels:
 
 {{/* Argument: the chart's context. With the next template, this meets the restricted Pod Security Standard. */}}
 {{- define "holdfast.pod" -}}
-automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
   runAsNonRoot: true
@@ -108,13 +112,20 @@ volumeClaimTemplates:
 template:
   metadata:
     labels:
-      {{- include "holdfast.labels" . | nindent 6 }}
+      {{- include "holdfast.podLabels" . | nindent 6 }}
     {{- with .values.podAnnotations }}
     annotations: {{ toJson . }}
     {{- end }}
   spec:
     {{- include "holdfast.pod" .root | nindent 4 }}
     {{- include "holdfast.scheduling" . | nindent 4 }}
+    automountServiceAccountToken: {{ .values.automountServiceAccountToken }}
+    {{- with .values.serviceAccountName }}
+    serviceAccountName: {{ quote . }}
+    {{- end }}
+    {{- with .values.initContainers }}
+    initContainers: {{ toJson . }}
+    {{- end }}
     terminationGracePeriodSeconds: 90
     affinity:
       podAntiAffinity:
@@ -145,6 +156,7 @@ apiVersion: v1
 kind: Service
 metadata:
   {{- include "holdfast.metadata" . | nindent 2 }}
+    holdfast/metrics: "true"
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

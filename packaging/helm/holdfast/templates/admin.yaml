@@ -13,8 +13,9 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "holdfast.labels" $this | nindent 8 }}
+        {{- include "holdfast.podLabels" (omit $this "values") | nindent 8 }}
     spec:
+      automountServiceAccountToken: false
       {{- include "holdfast.pod" . | nindent 6 }}
       {{- include "holdfast.scheduling" $this | nindent 6 }}
       containers:

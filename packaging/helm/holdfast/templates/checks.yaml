@@ -3,11 +3,11 @@
 {{- if not .Values.image }}
 {{- $problems = append $problems "image: set it to the Holdfast image in your registry, as REPOSITORY:TAG" }}
 {{- end }}
-{{- if not .Values.beaconNodes }}
+{{- if not (or .Values.beaconNodes (and .Values.instances.primary.beaconNodes .Values.instances.secondary.beaconNodes)) }}
 {{- $problems = append $problems "beaconNodes: list at least one URL, such as http://consensus:5052" }}
 {{- end }}
 {{- if not .Values.feeRecipient }}
-{{- $problems = append $problems "feeRecipient: set it to the address that receives the fees, in quotes" }}
+{{- $problems = append $problems "feeRecipient: set it to the address that receives the fees, in quotes, or to none if every key has its own" }}
 {{- end }}
 {{- if gt (len .Values.graffiti) 32 }}
 {{- $problems = append $problems "graffiti: at most 32 bytes fit into a block" }}

@@ -17,19 +17,26 @@ spec:
             - sh
             - -c
             - |
+              primary_nodes=$1 secondary_nodes=$2
+              shift 2
               case $POD_NAME in
-                *-0) exec holdfast-primary --expect-secondary=yes "$@" ;;
+                *-0) exec holdfast-primary --expect-secondary=yes "$primary_nodes" "$@" ;;
                 *-1) exec holdfast-secondary --primary=https://{{ .Release.Name }}-instance-0:7772
-                  {{- with $values.acceptDrift }} --accept-drift={{ join "," . }}{{ end }} "$@" ;;
+                  {{- with $values.acceptDrift }} --accept-drift={{ join "," . }}{{ end }} "$secondary_nodes" "$@" ;;
                 *) echo "$POD_NAME: there are only two instances; scale the StatefulSet back to 2" >&2; exit 2 ;;
               esac
             - sh
           args:
+            {{- range list $values.primary $values.secondary }}
+            {{- include "holdfast.arguments" (list (print "--beacon-nodes=" (join "," (.beaconNodes | default $.Values.beaconNodes)))) | nindent 12 }}
+            {{- end }}
             - --cluster=/etc/holdfast/cluster.toml
             - --data-dir=/var/lib/holdfast
             - --listen=0.0.0.0:7770
             - --control-listen=0.0.0.0:7772
+            {{- if ne .Values.feeRecipient "none" }}
             - --fee-recipient={{ .Values.feeRecipient }}
+            {{- end }}
             - --builder={{ .Values.builder }}
             - --doppelganger-detection={{ ternary "on" "off" .Values.doppelgangerDetection }}
             - --earnings-days={{ int64 .Values.earningsDays }}
@@ -56,10 +63,15 @@ spec:
             - --keymanager-listen={{ ternary "0.0.0.0" "127.0.0.1" .Values.keymanager.expose }}:7500
             - --ready-without-keys
             {{- end }}
-            {{- $texts := list (print "--graffiti=" .Values.graffiti) (print "--beacon-nodes=" (join "," .Values.beaconNodes)) }}
-            {{- include "holdfast.arguments" (concat $texts $values.extraArgs) | nindent 12 }}
+            {{- if .Values.secrets.pairing }}
+            - --pairing-secret-file=/etc/holdfast-pairing/pairing-secret
+            {{- end }}
+            {{- include "holdfast.arguments" (prepend $values.extraArgs (print "--graffiti=" .Values.graffiti)) | nindent 12 }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            {{- range $values.extraEnv }}
+            - {{ toJson . }}
+            {{- end }}
           ports:
             {{- range $name, $port := $ports }}
             - {name: {{ $name }}, containerPort: {{ $port }}}
@@ -75,6 +87,9 @@ spec:
             {{- end }}
             {{- if .Values.secrets.notifications }}
             - {name: notifications, mountPath: /etc/holdfast-notifications, readOnly: true}
+            {{- end }}
+            {{- if .Values.secrets.pairing }}
+            - {name: pairing, mountPath: /etc/holdfast-pairing, readOnly: true}
             {{- end }}
             {{- range $values.extraVolumeMounts }}
             - {{ toJson . }}
@@ -94,6 +109,12 @@ spec:
         {{- end }}
         {{- with .Values.secrets.notifications }}
         - name: notifications
+          secret:
+            secretName: {{ quote . }}
+            defaultMode: 288
+        {{- end }}
+        {{- with .Values.secrets.pairing }}
+        - name: pairing
           secret:
             secretName: {{ quote . }}
             defaultMode: 288

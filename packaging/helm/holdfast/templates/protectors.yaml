@@ -23,6 +23,9 @@ spec:
             {{- include "holdfast.arguments" $values.extraArgs | nindent 12 }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            {{- range $values.extraEnv }}
+            - {{ toJson . }}
+            {{- end }}
           ports:
             - {name: api, containerPort: 7701}
             - {name: http, containerPort: 7770}

@@ -1,3 +1,4 @@
+{{- if .Values.upgradeCheck.enabled }}
 {{- $this := dict "root" . "component" "upgrade-check" "values" .Values.instances }}
 # Runs in the new image before anything is changed, so an image that cannot be pulled stops the upgrade too.
 apiVersion: batch/v1
@@ -13,8 +14,9 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "holdfast.labels" $this | nindent 8 }}
+        {{- include "holdfast.podLabels" (omit $this "values") | nindent 8 }}
     spec:
+      automountServiceAccountToken: false
       {{- include "holdfast.pod" . | nindent 6 }}
       {{- include "holdfast.scheduling" $this | nindent 6 }}
       restartPolicy: Never
@@ -28,3 +30,4 @@ spec:
           resources:
             requests: {cpu: 10m, memory: 16Mi}
             limits: {memory: 64Mi}
+{{- end }}
