@@ -42,6 +42,15 @@ class Containers(unittest.TestCase):
                 self.assertIn("log-format", flags(file))
                 self.assertEqual(set(), flags(file) - known)
 
+    def test_the_upgrade_hook_refuses_only_if_a_quorum_could_be_lost(self):
+        """The script's `timeout` is replaced, so that it connects to nothing: its fifth argument is the pod."""
+        script = (PACKAGING / "helm/holdfast/files/upgrade-check.sh").read_text()
+        for ready, code in (("", 0), ("r-protector-0 r-protector-1", 1), ("r-protector-0 r-protector-1 r-protector-2", 0)):
+            with self.subTest(ready=ready):
+                probe = f'timeout() {{ [[ " {ready} " == *" $5 "* ]] && echo "HTTP/1.0 200 OK"; }}\n'
+                done = subprocess.run(["bash", "-c", probe + script, "bash", "r", "3"], capture_output=True, timeout=60, check=False)
+                self.assertEqual(done.returncode, code, done.stdout)
+
     def test_variables_exist(self):
         text = (PACKAGING / "compose/single/compose.yaml").read_text()
         named = {name.lower().replace("_", "-") for name in re.findall(r"(?<!{)HOLDFAST_([A-Z_]+)", text)}

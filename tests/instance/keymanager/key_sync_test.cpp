@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 
+#include "instance/keymanager/pairing_secret.hpp"
 #include "shared/base/file.hpp"
 #include "tests/instance/keymanager/managed_instance.hpp"
 
@@ -276,6 +277,26 @@ TEST_F(KeySyncTest, ChangesOfDifferentSettingsBothApply) {
     set(primary, Setting::kGasLimit, {.gas_limit = 7});
     secondary.start();
     expect_on_both({kLater, 7});
+}
+
+TEST(PairingSecret, AProofCountsOnlyForItsSecretNameAndKey) {
+    const Contact sender{"secondary", "0x02aa"};
+    const std::string proof = pairing_proof("secret", sender);
+    EXPECT_TRUE(is_valid_pairing_proof("secret", sender, proof));
+    EXPECT_FALSE(is_valid_pairing_proof("other", sender, proof));
+    EXPECT_FALSE(is_valid_pairing_proof("secret", {"secondary", "0x02bb"}, proof));
+    EXPECT_FALSE(is_valid_pairing_proof("secret", {"primary", "0x02aa"}, proof));
+    EXPECT_FALSE(is_valid_pairing_proof("secret", sender, ""));
+    EXPECT_FALSE(is_valid_pairing_proof("", sender, ""));
+}
+
+TEST(PairingSecret, EndsTheTrustOnFirstUse) {
+    const KeyRegistry registry{"secondary"};
+    Contact primary{.name = "primary", .key = "0x02aa", .is_configured = true};
+    EXPECT_EQ(admit(registry, primary, {}), Admission::kPair);
+    EXPECT_EQ(admit(registry, primary, {.uses_secret = true}), Admission::kRefuse);
+    primary.has_secret = true;
+    EXPECT_EQ(admit(registry, primary, {.uses_secret = true}), Admission::kPair);
 }
 
 TEST(KeyRegistryOrder, ARowOfAnOlderVersionKeepsTheBuilderConfig) {
