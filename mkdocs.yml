@@ -35,6 +35,7 @@ nav:
       - integrate/other-clients.md
       - integrate/staking-pools.md
       - integrate/eth-docker.md
+      - integrate/declarative.md
       - integrate/container-pairs.md
       - integrate/load-balancers.md
       - integrate/remote-signers.md

@@ -57,6 +57,6 @@ install(DIRECTORY ${root}/docs/ DESTINATION share/doc/holdfast PATTERN style.css
 foreach(page README CHANGELOG SECURITY)
     install_changed(${page}.md "](docs/" "](" share/doc/holdfast)
 endforeach()
-foreach(folder examples/ compose grafana haproxy helm keepalived prometheus)
+foreach(folder examples/ ansible compose grafana haproxy helm keepalived prometheus)
     install(DIRECTORY ${root}/packaging/${folder} DESTINATION share/doc/holdfast/examples)
 endforeach()
