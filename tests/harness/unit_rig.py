@@ -18,7 +18,7 @@ from .scrypt_keystores import ORDINARY, write_keystores
 from .slot_book import SlotBook
 
 PACKAGING = os.path.join(ROOT, "packaging", "systemd")
-PROGRAMS = ["holdfast", "holdfast-primary", "holdfast-secondary", "holdfast-protector", "holdfast-signer"]
+PROGRAMS = ["holdfast", "holdfast-primary", "holdfast-secondary", "holdfast-dv-node", "holdfast-protector", "holdfast-signer"]
 UNITS = ["holdfast-primary.service", "holdfast-secondary.service", "holdfast-signer.service", "holdfast-protector@.service"]
 PRIMARY, SECONDARY, SIGNER = UNITS[:3]
 OUTSIDE, PREFIX = "10.78.0.1", "/24"
