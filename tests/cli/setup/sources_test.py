@@ -11,7 +11,7 @@ from typing import Any
 from harness import http_json
 from harness.cluster import program
 from harness.processes import run_program, wait_until
-from harness.remote_signer import RemoteSigner, mock_signer_argv
+from harness.remote_signer import RemoteSigner, mock_signer_argv, self_signed
 from harness.scrypt_keystores import backup_password
 from machine import FEE_RECIPIENT, Machine, SetupTest
 
@@ -143,6 +143,13 @@ class KeySources(SetupTest):
         (self.keystores / "config.json").write_text(followed.read_text())
         folder, listed = backup("of-folder")
         self.assertEqual((listed, (folder / "config.json").read_text()), ({(A, "key_folder")}, followed.read_text()))
+
+    def test_check_expects_the_clusters_ca_only_on_its_own_certificates(self) -> None:
+        self.run_setup("--keystores", self.keystores)
+        _, key = (shutil.copy(file, self.machine.settings()) for file in self_signed(self.run_, "signer-client"))
+        self.assertIn("signer-client.pem is not signed by the CA", self.machine.check(code=1))
+        self.machine.set_option("primary", "remote-signer-key", key)
+        self.assertNotIn("is not signed by the CA", self.machine.check(code=1))
 
     def test_keys_in_use_are_refused(self) -> None:
         folder = os.open(self.keystores, os.O_RDONLY)
