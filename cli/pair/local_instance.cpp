@@ -29,6 +29,12 @@ bool is_changing_cluster(const Layout& layout) {
     return cluster == nullptr || cluster->members.size() > 1 || std::filesystem::exists(rollback_export(layout), error);
 }
 
+std::string configured_socket(const OptionValues& options, const std::string& role, const std::string& folder) {
+    if (std::string socket = option_text(options, "control-socket"); !socket.empty()) return socket;
+    const std::string name = option_text(options, "instance");
+    return folder + "/" + (name.empty() ? role : name) + ".sock";
+}
+
 Result<LocalInstance> ask_instance_at(const std::filesystem::path& socket) {
     LocalInstance instance{.address = socket_address(socket.string()), .has_file = false};
     HOLDFAST_TRY(const std::string body, InstanceClient{instance.address}.get("/v1/options", kReadLimit));
@@ -69,9 +75,7 @@ Result<LocalInstance> LocalInstance::find(const std::filesystem::path& settings,
         const std::filesystem::path file = settings / (std::string{role} + ".toml");
         if (!std::filesystem::exists(file, error)) continue;
         HOLDFAST_TRY(OptionValues values, read_instance_options(file));
-        const std::string name = option_text(values, "instance");
-        std::string socket = option_text(values, "control-socket");
-        if (socket.empty()) socket = run_folder() + "/" + (name.empty() ? role : name) + ".sock";
+        const std::string socket = configured_socket(values, role, run_folder());
         return LocalInstance{role, std::move(values), socket_address(socket)};
     }
     return failure(ErrorCode::kNotFound, "there is no primary.toml or secondary.toml in " + settings.string() +
@@ -171,7 +175,13 @@ void act_as_instance(Identity& identity, const std::filesystem::path& folder) {
 InstanceAddress socket_address(const std::string& path) { return {path, "http://localhost", path, {}}; }
 
 Result<InstanceStatus> local_status(const Layout& layout, const std::string& part) {
-    return fetch_status(socket_address(layout.socket_of(part).string()));
+    std::string socket = layout.socket_of(part).string();
+    // An instance that setup has not configured may have another name.
+    if (std::error_code error; !std::filesystem::exists(socket, error)) {
+        const Result<OptionValues> options = read_options_file(layout.file_of(part).string());
+        if (options) socket = configured_socket(options.value(), part, layout.run().string());
+    }
+    return fetch_status(socket_address(socket));
 }
 
 Result<InstanceStatus> fetch_status(const InstanceAddress& address) {

@@ -151,6 +151,13 @@ class KeySources(SetupTest):
         self.machine.set_option("primary", "remote-signer-key", key)
         self.assertNotIn("is not signed by the CA", self.machine.check(code=1))
 
+    def test_check_finds_an_instance_at_another_socket(self) -> None:
+        self.run_setup("--keystores", self.keystores)
+        self.machine.set_option("primary", "control-socket", self.machine.socket("east"))
+        self.start(self.machine)
+        wait_until(self.fee_recipients, TIMEOUT, "the primary")
+        self.assertNotIn("the primary is not running", self.machine.check(code=None))
+
     def test_keys_in_use_are_refused(self) -> None:
         folder = os.open(self.keystores, os.O_RDONLY)
         self.addCleanup(os.close, folder)
