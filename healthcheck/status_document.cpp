@@ -421,6 +421,8 @@ std::string render(const StatusDocument& status) {
             text.null("peer");
         }
         text.member("seen", status.seen);
+        text.list("stored_overrides", status.facts.proposers.stored_overrides,
+                  [&](const std::string& sentence) { text.value(sentence); });
         append_surroundings(text, status);
         append_duties(text, status);
         append_changes(text, status);

@@ -6,7 +6,8 @@ holdfast_module(instance_services
         earnings/miss_table.cpp earnings/outcome_queue.cpp earnings/report.cpp earnings/report_chart.cpp
         earnings/report_figures.cpp earnings/report_json.cpp earnings/report_page.cpp earnings/report_query.cpp
         earnings/rewards_fetcher.cpp
-        keymanager/access.cpp keymanager/alarms_api.cpp keymanager/api.cpp keymanager/key_sync.cpp keymanager/local_api.cpp
+        keymanager/access.cpp keymanager/alarms_api.cpp keymanager/api.cpp keymanager/change_log.cpp
+        keymanager/key_sync.cpp keymanager/local_api.cpp
         keymanager/manager.cpp keymanager/manager_sync.cpp keymanager/pairing.cpp keymanager/pairing_query.cpp
         keymanager/pairing_secret.cpp keymanager/protectors.cpp keymanager/requests.cpp
         notify/dispatcher.cpp notify/events.cpp notify/message_queue.cpp notify/messages.cpp notify/milestones.cpp
@@ -37,6 +38,7 @@ holdfast_module(instance
         program/monitoring_runtime.cpp program/program.cpp program/reading_routes.cpp program/run.cpp
         registry/fee_recipient_watch.cpp registry/live_configuration.cpp registry/peer_exclusions.cpp
         registry/proposer_facts.cpp registry/registry_comparison.cpp registry/settings_follower.cpp registry/source_state.cpp
+        registry/stored_overrides.cpp
         signing/history_check.cpp signing/history_rules.cpp signing/key_watch.cpp signing/managed_keys.cpp
         signing/remote_signers.cpp signing/signer_client.cpp signing/signer_stack.cpp signing/worker_watch.cpp
         # Last, because its using-declarations would hide the local names of other sources.

@@ -173,6 +173,8 @@ void show_verdict(Screen& screen, const std::vector<SeenInstance>& instances, Wa
     for (const page::Problem& problem : problems_of(*source)) {
         if (problem.advisory && !problem.consequence) screen.line("Warning:   " + problem.what + ". " + problem.advice);
     }
+    for (const Json::Value& sentence : items(part(source->all, "stored_overrides")))
+        screen.line("Override:  " + text_of(sentence));
 }
 
 Screen show(const std::vector<SeenInstance>& instances, WallTime now, bool verbose) {

@@ -47,6 +47,7 @@ struct ProposerFacts {
     GasLimitDifference ignored_gas_limits{};  // likewise
     bool has_cluster_lock{false};             // it sets the gas limits
     bool behind_middleware{false};
+    std::vector<std::string> stored_overrides{};  // describe the stored values that override a file or an option
 };
 
 struct MachineFacts {

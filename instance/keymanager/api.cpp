@@ -61,6 +61,8 @@ HttpResponse wrong_method(const net::ServerRequest& request, const char* allowed
     return response;
 }
 
+std::string api_caller(const net::ServerRequest& request) { return "a Keymanager API client at " + request.peer; }
+
 HttpResponse done(int status) {
     HttpResponse response;
     response.status = status;
@@ -203,7 +205,10 @@ Api::Response Api::keystores(net::ServerRequest& request) {
     if (!*parsed) co_return make_error(400, parsed->error().message);
     std::vector<EncryptedKey> keys = std::move(parsed->value().keys);
     std::string history = std::move(parsed->value().history);
-    const std::vector<Status> statuses = co_await manager_.import_keystores(std::move(keys), std::move(history));
+    Manager::ImportedSettings no_settings;
+    std::string caller = api_caller(request);
+    const std::vector<Status> statuses =
+        co_await manager_.import_keystores(std::move(keys), std::move(history), std::move(no_settings), std::move(caller));
     co_return data_response([&statuses](JsonWriter& text) { write_statuses(text, statuses); });
 }
 
@@ -214,7 +219,8 @@ Api::Response Api::remote_keys(net::ServerRequest& request) {
     const std::unique_ptr<Result<std::vector<RemoteKey>>> parsed = co_await parse(request, &parse_remote_keys);
     if (!*parsed) co_return make_error(400, parsed->error().message);
     std::vector<RemoteKey> keys = std::move(parsed->value());
-    const std::vector<Status> statuses = co_await manager_.import_remote(std::move(keys));
+    std::string caller = api_caller(request);
+    const std::vector<Status> statuses = co_await manager_.import_remote(std::move(keys), std::move(caller));
     co_return data_response([&statuses](JsonWriter& text) { write_statuses(text, statuses); });
 }
 
@@ -222,7 +228,8 @@ Api::Response Api::delete_keys(net::ServerRequest& request, bool remote) {
     const std::unique_ptr<Result<std::vector<std::string>>> parsed = co_await parse(request, &parse_pubkeys);
     if (!*parsed) co_return make_error(400, parsed->error().message);
     std::vector<std::string> keys = std::move(parsed->value());
-    const Deletion deletion = co_await manager_.remove(std::move(keys), remote);
+    std::string caller = api_caller(request);
+    const Deletion deletion = co_await manager_.remove(std::move(keys), remote, std::move(caller));
     co_return data_response([&deletion, remote](JsonWriter& text) {
         write_statuses(text, deletion.statuses);
         if (!remote) text.member("slashing_protection", deletion.history);
@@ -321,7 +328,8 @@ Api::Response Api::change_setting(const net::ServerRequest& request, PublicKey k
     }
     const Setting setting =
         kSettings.at(static_cast<std::size_t>(std::ranges::find(kSettingRoutes, what) - kSettingRoutes.begin()));
-    const Result<void> saved = co_await manager_.set_setting(key, setting, choice);
+    std::string caller = api_caller(request);
+    const Result<void> saved = co_await manager_.set_setting(key, setting, choice, std::move(caller));
     if (!saved && is_unavailable(saved.error().code)) co_return make_error(503, saved.error().message);
     if (!saved)
         co_return make_error(500,

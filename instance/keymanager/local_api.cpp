@@ -75,7 +75,7 @@ Task<Result<LocalApi::Report>> LocalApi::add_keys(std::string body) {
     std::string history = std::move(parsed->value().history);
     Manager::ImportedSettings settings = std::move(parsed->value().settings);
     Report report;
-    report.statuses = co_await manager_.import_keystores(std::move(keys), std::move(history), std::move(settings));
+    report.statuses = co_await manager_.import_keystores(std::move(keys), std::move(history), std::move(settings), caller_);
     report.changed = std::ranges::find(report.statuses, "imported", &Status::outcome) != report.statuses.end();
     co_return report;
 }
@@ -84,7 +84,7 @@ Task<Result<LocalApi::Report>> LocalApi::delete_keys(std::string body) {
     Result<std::vector<std::string>> parsed = parse_pubkeys(body);
     if (!parsed) co_return parsed.error();
     std::vector<std::string> keys = std::move(parsed).value();
-    Deletion deletion = co_await manager_.remove_from_any_source(std::move(keys));
+    Deletion deletion = co_await manager_.remove_from_any_source(std::move(keys), caller_);
     Report report;
     report.statuses = std::move(deletion.statuses);
     report.changed = std::ranges::find(report.statuses, "deleted", &Status::outcome) != report.statuses.end();
@@ -245,7 +245,7 @@ Task<Result<bool>> LocalApi::change_builder_configs(SettingsChange change) {
     for (auto& entry : groups) {
         SettingsChange& group = entry.second;
         const Result<bool> stored =
-            co_await manager_.set_settings(std::move(group.keys), std::move(group.settings), std::move(group.values));
+            co_await manager_.set_settings(std::move(group.keys), std::move(group.settings), std::move(group.values), caller_);
         HOLDFAST_CO_TRY(stored);
         changed = changed || stored.value();
     }
@@ -253,7 +253,7 @@ Task<Result<bool>> LocalApi::change_builder_configs(SettingsChange change) {
 }
 
 Task<Result<LocalApi::Report>> LocalApi::change_alarms(AlarmChange change) {
-    const Result<bool> changed = co_await manager_.set_alarms(std::move(change));
+    const Result<bool> changed = co_await manager_.set_alarms(std::move(change), caller_);
     if (!changed) co_return changed.error();
     Report report;
     report.changed = changed.value();
@@ -272,7 +272,7 @@ Task<Result<LocalApi::Report>> LocalApi::change_settings(std::string body) {
     if (!change) co_return change.error();
     SettingsChange copy = change.value();
     const Result<bool> changed =
-        co_await manager_.set_settings(std::move(copy.keys), std::move(copy.settings), std::move(copy.values));
+        co_await manager_.set_settings(std::move(copy.keys), std::move(copy.settings), std::move(copy.values), caller_);
     if (!changed) co_return changed.error();
     Report report;
     report.changed = changed.value();
@@ -290,7 +290,8 @@ Task<Result<LocalApi::Report>> LocalApi::change_settings(std::string body) {
             return only(setting, wanted.empty() ? manager_.key_registry().choice(key) : registry_.find(key).settings) == wanted;
         });
         std::vector<Setting> one(1, setting);
-        const Result<bool> overridden = co_await manager_.set_settings(std::move(others), std::move(one), std::move(wanted));
+        const Result<bool> overridden =
+            co_await manager_.set_settings(std::move(others), std::move(one), std::move(wanted), caller_);
         if (!overridden) co_return overridden.error();
         report.changed = report.changed || overridden.value();
     }
@@ -298,7 +299,6 @@ Task<Result<LocalApi::Report>> LocalApi::change_settings(std::string body) {
     const Result<bool> switched = co_await change_builder_configs(std::move(copy));
     if (!switched) co_return switched.error();
     report.changed = report.changed || switched.value();
-    if (report.changed) log_info("Changed the proposer settings with `holdfast set`");
     check_effect(change.value(), report);
     co_return report;
 }

@@ -26,6 +26,7 @@ private:
     Manager& manager_;
     const duties::ValidatorRegistry& registry_;
     bool is_dv_node_;
+    std::string caller_{"a command at the control socket"};
 
     Task<Result<Report>> add_keys(std::string body);
     Task<Result<Report>> delete_keys(std::string body);

@@ -47,6 +47,7 @@ struct Manager::Decryption {
     std::vector<EncryptedKey> sealed;
     std::vector<std::unique_ptr<Result<DecryptedKey>>> opened{};  // in the same order
     ImportedSettings settings{};
+    std::string caller{};
     std::atomic<bool> cancelled{false};
 
     explicit Decryption(std::vector<EncryptedKey> keys) : sealed{std::move(keys)}, opened(sealed.size()) {}
@@ -65,6 +66,8 @@ Manager::Manager(ManagerDependencies deps, KeyFiles files, ManagerHooks hooks)
     : deps_{std::move(deps)}, files_{std::move(files)}, hooks_{std::move(hooks)}, key_registry_{deps_.instance} {}
 
 bool Manager::apply_edited_options(bool synchronized) {
+    const ChangeLog::Settings defaults_before{key_registry_.choice(kDefaultsKey)};
+    const AlarmValues alarms_before = alarms_in_effect();
     const std::vector<Setting> applied = key_registry_.apply_edits(synchronized);
     for (const Setting setting : applied)
         log_warn("The edited option for {} replaces the value from `holdfast set`, at both instances of a pair",
@@ -72,6 +75,10 @@ bool Manager::apply_edited_options(bool synchronized) {
     const std::vector<std::string> alarms = key_registry_.apply_alarm_edits(synchronized);
     for (const std::string& name : alarms)
         log_warn("The edited option {} replaces the value from `holdfast set`, at both instances of a pair", name);
+    ChangeLog log{"an edit of the options"};
+    log.add_stored(kDefaultsKey, defaults_before, {key_registry_.choice(kDefaultsKey)});
+    log.add_alarms(alarms_before, alarms_in_effect());
+    log.write();
     return !applied.empty() || !alarms.empty();
 }
 
@@ -119,6 +126,10 @@ void Manager::record_applied_entries() {
         const signing::KeySettings entry = hooks_.applied_entry(key);
         if (!entry.empty()) key_registry_.add_applied_entry(key, entry);
     }
+}
+
+ChangeLog::Settings Manager::settings_of(const PublicKey& key) const {
+    return {key_registry_.choice(key), hooks_.effective ? hooks_.effective(key) : signing::KeySettings{}};
 }
 
 void Manager::notify_changed(bool keys, bool choices) {
@@ -206,10 +217,13 @@ Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vec
     const Result<void> stored = co_await store(decryption, which);
     HOLDFAST_CO_TRY(stored);
     signing::LoadedKeys loaded;
+    ChangeLog log{decryption->caller};
     for (const std::size_t i : which) {
         const DecryptedKey& opened = decryption->opened[i]->value();
         KeyRow row{KeyState::kUsed, false, {}, opened.path, {}};
         if (decryption->settings.contains(opened.key)) row.imported = decryption->settings.at(opened.key);
+        log.add_state(opened.key, key_registry_.find(opened.key), row.state);
+        if (row.imported) log.add(opened.key, {}, *row.imported);
         key_registry_.put(opened.key, std::move(row), deps_.clock.now());
         loaded.vault.add(opened.secret.view());
         loaded.keys.push_back(opened.key);
@@ -217,6 +231,7 @@ Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vec
     const Result<void> saved = co_await save();
     if (saved) {
         hooks_.add(loaded);
+        log.write();
     } else {
         for (const PublicKey& key : loaded.keys)
             key_registry_.put(key, KeyRow{KeyState::kGone, false, {}, {}, {}}, deps_.clock.now());
@@ -228,7 +243,7 @@ Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vec
 }
 
 Task<std::vector<Status>> Manager::import_keystores(std::vector<EncryptedKey> keys, std::string history,
-                                                    ImportedSettings settings) {
+                                                    ImportedSettings settings, std::string caller) {
     while (changing_.locked) co_await changing_.released.wait();
     const TaskLock lock{changing_};
     std::vector<Status> statuses(keys.size());
@@ -241,6 +256,7 @@ Task<std::vector<Status>> Manager::import_keystores(std::vector<EncryptedKey> ke
     }
     const auto decryption = std::make_shared<Decryption>(std::move(keys));
     decryption->settings = std::move(settings);
+    decryption->caller = std::move(caller);
     const CancelGuard cancel_guard{decryption};
     const Executor executor = co_await boost::asio::this_coro::executor;
     TaskGroup group{executor};
@@ -288,7 +304,6 @@ Task<std::vector<Status>> Manager::import_keystores(std::vector<EncryptedKey> ke
         statuses[index] = used ? Status{kImported, {}} : Status{kError, used.error().message};
     }
     if (!used) co_return statuses;
-    log_info("Imported {} through the Keymanager API", count_text(which.size(), "key"));
     std::vector<PublicKey> unprotected;
     for (const PublicKey& key : enrolment.uncovered) {
         if (problems.contains(key)) continue;
@@ -305,7 +320,7 @@ Task<std::vector<Status>> Manager::import_keystores(std::vector<EncryptedKey> ke
     co_return statuses;
 }
 
-Task<std::vector<Status>> Manager::import_remote(std::vector<RemoteKey> keys) {
+Task<std::vector<Status>> Manager::import_remote(std::vector<RemoteKey> keys, std::string caller) {
     while (changing_.locked) co_await changing_.released.wait();
     const TaskLock lock{changing_};
     std::vector<Status> statuses(keys.size());
@@ -334,7 +349,7 @@ Task<std::vector<Status>> Manager::import_remote(std::vector<RemoteKey> keys) {
             key_registry_.put(key, KeyRow{KeyState::kUsed, true, keys[index].url, {}, {}}, deps_.clock.now());
     }
     hooks_.use_remote(remote_keys());
-    std::size_t added = 0;
+    ChangeLog log{std::move(caller)};
     for (const auto& [key, index] : fresh) {
         const auto problem = problems.find(key);
         if (problem != problems.end()) {
@@ -344,12 +359,12 @@ Task<std::vector<Status>> Manager::import_remote(std::vector<RemoteKey> keys) {
             key_registry_.put(key, KeyRow{KeyState::kGone, true, {}, {}, {}}, deps_.clock.now());
         } else {
             statuses[index] = {kImported, {}};
-            ++added;
+            log.add(key, "state", "not in use", "imported as a remote key");
         }
     }
     notify_changed(true, false);
     const Result<void> saved = co_await save();
-    if (added > 0) log_info("Imported {} through the Keymanager API", count_text(added, "remote key"));
+    log.write();
     for (Status& status : statuses) {
         if (!saved && status.outcome == kImported)
             status = {kError, "cannot save the key, so it signs only until the next restart: " + saved.error().message};
@@ -412,14 +427,17 @@ Task<void> Manager::apply_recorded_deletions() {
     if (!saved) log_warn("{}", saved.error().message);
 }
 
-Task<Result<std::string>> Manager::stop_signing(std::vector<PublicKey> keys) {
+Task<Result<std::string>> Manager::stop_signing(std::vector<PublicKey> keys, std::string caller) {
+    ChangeLog log{std::move(caller)};
     for (const PublicKey& key : keys) {
         const KeyRow* known = key_registry_.find(key);
         KeyRow row = known == nullptr ? KeyRow{.remote = hooks_.is_remote(key).value_or(false)} : *known;
         if (row.state == KeyState::kLeaving) continue;
         row.state = KeyState::kLeaving;
+        log.add_state(key, known, row.state);
         key_registry_.put(key, std::move(row), deps_.clock.now());
     }
+    log.write();
     hooks_.remove(keys);
     hooks_.use_remote(remote_keys());
     notify_changed(true, false);
@@ -445,18 +463,21 @@ Task<Result<std::string>> Manager::stop_signing(std::vector<PublicKey> keys) {
         "lift with its public key before using it with them again"};
 }
 
-Task<Result<void>> Manager::erase_keys(std::vector<PublicKey> keys) {
+Task<Result<void>> Manager::erase_keys(std::vector<PublicKey> keys, std::string caller) {
     std::function<Result<void>(std::size_t)> work = [files = files_, keys](std::size_t i) { return files.remove(keys[i]); };
     const Result<void> removed = co_await deps_.disk.writer().try_each(keys.size(), std::move(work));
     HOLDFAST_CO_TRY(removed);
+    ChangeLog log{std::move(caller)};
     for (const PublicKey& key : keys) {
         KeyRow row = *key_registry_.find(key);
+        log.add_state(key, &row, KeyState::kGone);
         row.state = KeyState::kGone;
         row.imported.reset();
         row.applied_entries.clear();
         key_registry_.put(key, std::move(row), deps_.clock.now());
         if (!key_registry_.choice(key).empty()) key_registry_.choose(key, {}, deps_.clock.now());
     }
+    log.write();
     notify_changed(false, true);
     co_return co_await save();
 }
@@ -469,6 +490,7 @@ struct Manager::DeleteRequest {
     Indices leaving{};   // in use, disabled by an earlier request that failed, or repeated
     Indices repeated{};  // already deleted here, but the other instance may have imported them since
     Indices inactive{};  // not in use here
+    std::string caller{};
     std::string note{};
     std::vector<Record> history{};
     std::set<PublicKey> exported{};  // the keys of the records that the protectors returned
@@ -513,7 +535,7 @@ Manager::DeleteRequest Manager::classify_keys(const std::vector<std::string>& ke
 Task<void> Manager::stop_requested_keys(std::shared_ptr<DeleteRequest> request) {
     if (request->leaving.empty()) co_return;
     std::vector<PublicKey> keys = DeleteRequest::keys_of(request->leaving);
-    Result<std::string> stopped = co_await stop_signing(std::move(keys));
+    Result<std::string> stopped = co_await stop_signing(std::move(keys), request->caller);
     if (stopped) {
         request->note = std::move(stopped).value();
         co_return;
@@ -571,7 +593,7 @@ Task<void> Manager::refuse_keys_in_use_elsewhere(std::shared_ptr<DeleteRequest> 
 Task<void> Manager::erase_requested_keys(std::shared_ptr<DeleteRequest> request, bool remote) {
     if (request->leaving.empty()) co_return;
     std::vector<PublicKey> keys = DeleteRequest::keys_of(request->leaving);
-    const Result<void> forgotten = co_await erase_keys(std::move(keys));
+    const Result<void> forgotten = co_await erase_keys(std::move(keys), request->caller);
     if (!forgotten) {
         request->set_status(request->leaving, {kError, forgotten.error().message + "; repeat the request"});
         std::erase_if(request->history, [&request](const Record& one) { return request->leaving.contains(one.key); });
@@ -586,20 +608,22 @@ Task<void> Manager::erase_requested_keys(std::shared_ptr<DeleteRequest> request,
     for (const auto& [key, indices] : request->leaving) {
         if (!request->recorded(key)) request->history.push_back({key, {}});
     }
-    log_info("{} deleted through the Keymanager API", count_text(request->leaving.size(), "key was", "keys were"));
 }
 
-Task<Deletion> Manager::remove(std::vector<std::string> keys, bool remote) { return delete_keys(std::move(keys), remote); }
-
-Task<Deletion> Manager::remove_from_any_source(std::vector<std::string> keys) {
-    return delete_keys(std::move(keys), std::nullopt);
+Task<Deletion> Manager::remove(std::vector<std::string> keys, bool remote, std::string caller) {
+    return delete_keys(std::move(keys), remote, std::move(caller));
 }
 
-Task<Deletion> Manager::delete_keys(std::vector<std::string> keys, std::optional<bool> kind) {
+Task<Deletion> Manager::remove_from_any_source(std::vector<std::string> keys, std::string caller) {
+    return delete_keys(std::move(keys), std::nullopt, std::move(caller));
+}
+
+Task<Deletion> Manager::delete_keys(std::vector<std::string> keys, std::optional<bool> kind, std::string caller) {
     const bool remote = kind.value_or(false);
     while (changing_.locked) co_await changing_.released.wait();
     const TaskLock lock{changing_};
     const auto request = std::make_shared<DeleteRequest>(classify_keys(keys, kind));
+    request->caller = std::move(caller);
     co_await stop_requested_keys(request);
     co_await export_requested_keys(request);
     if (!remote) co_await refuse_keys_in_use_elsewhere(request);
@@ -612,23 +636,27 @@ Task<Deletion> Manager::delete_keys(std::vector<std::string> keys, std::optional
     co_return std::move(request->deletion);
 }
 
-Task<Result<void>> Manager::set_setting(PublicKey key, Setting setting, signing::KeySettings choice) {
+Task<Result<void>> Manager::set_setting(PublicKey key, Setting setting, signing::KeySettings choice, std::string caller) {
     std::vector<PublicKey> keys(1, key);
     std::vector<Setting> settings(1, setting);
-    const Result<bool> stored = co_await set_settings(std::move(keys), std::move(settings), std::move(choice));
+    const Result<bool> stored =
+        co_await set_settings(std::move(keys), std::move(settings), std::move(choice), std::move(caller));
     if (!stored) co_return stored.error();
     co_return success();
 }
 
 // An unchanged value is written too: the other instance may have changed it meanwhile, and this change is the later one.
 Task<Result<bool>> Manager::set_settings(std::vector<PublicKey> keys, std::vector<Setting> settings,
-                                         signing::KeySettings choice) {
+                                         signing::KeySettings choice, std::string caller) {
     bool changed = false;
+    ChangeLog log{std::move(caller)};
     for (const PublicKey& key : keys) {
-        const signing::KeySettings before = key_registry_.choice(key);
+        const ChangeLog::Settings before = settings_of(key);
         for (const Setting setting : settings) key_registry_.choose(key, setting, choice, deps_.clock.now());
-        changed = changed || key_registry_.choice(key) != before;
+        changed = changed || key_registry_.choice(key) != before.stored;
+        log.add_stored(key, before, settings_of(key));
     }
+    log.write();
     notify_changed(false, true);
     const Result<void> saved = co_await save();
     if (!saved)
@@ -636,9 +664,13 @@ Task<Result<bool>> Manager::set_settings(std::vector<PublicKey> keys, std::vecto
     co_return changed;
 }
 
-Task<Result<bool>> Manager::set_alarms(AlarmChange change) {
+Task<Result<bool>> Manager::set_alarms(AlarmChange change, std::string caller) {
     const AlarmValues before = key_registry_.alarms().values();
+    const AlarmValues in_effect = alarms_in_effect();
     key_registry_.set_alarms(change, deps_.clock.now());
+    ChangeLog log{std::move(caller)};
+    log.add_alarms(in_effect, alarms_in_effect());
+    log.write();
     const bool changed = key_registry_.alarms().values() != before;
     notify_changed(false, true);
     const Result<void> saved = co_await save();

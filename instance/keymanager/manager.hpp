@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "instance/alarms/announced_fees.hpp"
+#include "instance/keymanager/change_log.hpp"
 #include "instance/keymanager/protectors.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/base/state_files.hpp"
@@ -62,6 +63,8 @@ struct ManagerHooks {
     std::function<void()> on_settings;
     // See ValidatorRegistry::applied_entry(). May be empty.
     std::function<signing::KeySettings(const PublicKey&)> applied_entry{};
+    // The settings that apply to a key, or the defaults for kDefaultsKey. May be empty.
+    std::function<signing::KeySettings(const PublicKey&)> effective{};
     // The files and URLs that this instance follows. May be empty.
     std::function<FollowedSources()> followed{};
 };
@@ -96,21 +99,24 @@ public:
     // Updates KeyRow::applied_entries, for the other instance. Call it once the key folder is loaded.
     void record_applied_entries();
 
+    // In the following, `caller` names who asks, for the log.
+
     // "imported", "duplicate" or "error" for each. `history`: EIP-3076, or empty. `settings`: from the keys' folder.
     using ImportedSettings = std::map<PublicKey, signing::KeySettings>;
     Task<std::vector<Status>> import_keystores(std::vector<EncryptedKey> keys, std::string history,
-                                               ImportedSettings settings = {});
-    Task<std::vector<Status>> import_remote(std::vector<RemoteKey> keys);
+                                               ImportedSettings settings = {}, std::string caller = {});
+    Task<std::vector<Status>> import_remote(std::vector<RemoteKey> keys, std::string caller = {});
     // "deleted", "not_active", "not_found" or "error" for each of these public keys.
-    Task<Deletion> remove(std::vector<std::string> keys, bool remote);
+    Task<Deletion> remove(std::vector<std::string> keys, bool remote, std::string caller = {});
     // The same for local and remote keys alike, and also for keys that this instance does not have.
-    Task<Deletion> remove_from_any_source(std::vector<std::string> keys);
+    Task<Deletion> remove_from_any_source(std::vector<std::string> keys, std::string caller);
     // Stores one of a key's settings, taken from `choice`. It is on disk when this returns.
-    Task<Result<void>> set_setting(PublicKey key, Setting setting, signing::KeySettings choice);
+    Task<Result<void>> set_setting(PublicKey key, Setting setting, signing::KeySettings choice, std::string caller = {});
     // The same for several keys and settings at once. Returns whether a stored value has changed.
-    Task<Result<bool>> set_settings(std::vector<PublicKey> keys, std::vector<Setting> settings, signing::KeySettings choice);
+    Task<Result<bool>> set_settings(std::vector<PublicKey> keys, std::vector<Setting> settings, signing::KeySettings choice,
+                                    std::string caller);
     // Stores alarm settings. They are on disk when this returns. Returns whether a stored value has changed.
-    Task<Result<bool>> set_alarms(AlarmChange change);
+    Task<Result<bool>> set_alarms(AlarmChange change, std::string caller = {});
     // Each sync message carries the sender's latest value.
     void share_fees(instance::AnnouncedFees fees) { own_fees_ = std::move(fees); }
     [[nodiscard]] const std::optional<instance::AnnouncedFees>& fees_of_partner() const { return partner_fees_; }
@@ -199,6 +205,8 @@ private:
     [[nodiscard]] bool uses(const PublicKey& key) const { return hooks_.has(key) && key_registry_.allows(key); }
     [[nodiscard]] bool disabled(const PublicKey& key) const { return hooks_.disabled && hooks_.disabled(key); }
     [[nodiscard]] bool is_synchronized() const;
+    [[nodiscard]] ChangeLog::Settings settings_of(const PublicKey& key) const;
+    [[nodiscard]] AlarmValues alarms_in_effect() const { return key_registry_.alarms().applied_to(deps_.alarm_options.values); }
     // Calls the hooks and wakes waiting tasks after a change.
     void notify_changed(bool keys, bool choices);
     // Returns whether a default has changed.
@@ -219,14 +227,14 @@ private:
     Task<Result<void>> use(std::shared_ptr<Decryption> decryption, std::vector<std::size_t> which);
 
     // Stops the keys here and on the other instance, or else halts them at the protectors, in which case it returns a note.
-    Task<Result<std::string>> stop_signing(std::vector<PublicKey> keys);
+    Task<Result<std::string>> stop_signing(std::vector<PublicKey> keys, std::string caller);
     // Waits for all known instances to confirm `change`. One that has never synchronised may have the key configured.
     Task<bool> confirmed(std::uint64_t change);
-    Task<Result<void>> erase_keys(std::vector<PublicKey> keys);
+    Task<Result<void>> erase_keys(std::vector<PublicKey> keys, std::string caller);
     // The steps of a deletion. A step that fails sets the status of its keys and excludes them from the later steps.
     // `remote`: the kind of keys that may be deleted; without it, any key may.
     [[nodiscard]] DeleteRequest classify_keys(const std::vector<std::string>& keys, std::optional<bool> remote) const;
-    Task<Deletion> delete_keys(std::vector<std::string> keys, std::optional<bool> kind);
+    Task<Deletion> delete_keys(std::vector<std::string> keys, std::optional<bool> kind, std::string caller);
     Task<void> stop_requested_keys(std::shared_ptr<DeleteRequest> request);
     Task<void> export_requested_keys(std::shared_ptr<DeleteRequest> request);
     Task<void> refuse_keys_in_use_elsewhere(std::shared_ptr<DeleteRequest> request);

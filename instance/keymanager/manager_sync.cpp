@@ -194,8 +194,13 @@ bool Manager::merge_keys(const SyncMessage& update, bool with_keystore) {
     signing::LoadedKeys added;
     std::vector<PublicKey> removed_keys;
     std::size_t merged = 0;
+    ChangeLog log{"the instance " + update.from};
     for (const auto& [key, row] : update.keys) {
-        if (update.opened.contains(key) != with_keystore || !key_registry_.merge(key, row, update.from)) continue;
+        if (update.opened.contains(key) != with_keystore) continue;
+        const KeyRow* known = key_registry_.find(key);
+        const std::optional<KeyRow> before = known == nullptr ? std::nullopt : std::optional{*known};
+        if (!key_registry_.merge(key, row, update.from)) continue;
+        log.add_state(key, before ? &*before : nullptr, row.state);
         ++merged;
         if (with_keystore) {
             added.vault.add(update.opened.at(key).secret.view());
@@ -208,6 +213,7 @@ bool Manager::merge_keys(const SyncMessage& update, bool with_keystore) {
     if (!removed_keys.empty()) hooks_.remove(removed_keys);
     if (!added.keys.empty()) hooks_.add(added);
     hooks_.use_remote(remote_keys());
+    log.write();
     log_info("Synchronised keys from {}: {} added, {} removed", update.from, merged - removed_keys.size(), removed_keys.size());
     return true;
 }
@@ -215,8 +221,17 @@ bool Manager::merge_keys(const SyncMessage& update, bool with_keystore) {
 bool Manager::merge_without_files(const SyncMessage& update, bool synchronized) {
     const bool keys = merge_keys(update, false);
     bool choices = false;
-    for (const auto& [key, row] : update.choices) choices = key_registry_.merge(key, row, update.from) || choices;
+    ChangeLog log{"the instance " + update.from};
+    for (const auto& [key, row] : update.choices) {
+        const ChangeLog::Settings before = settings_of(key);
+        if (!key_registry_.merge(key, row, update.from)) continue;
+        log.add_stored(key, before, settings_of(key));
+        choices = true;
+    }
+    const AlarmValues alarms_before = alarms_in_effect();
     choices = key_registry_.merge(update.alarms) || choices;
+    log.add_alarms(alarms_before, alarms_in_effect());
+    log.write();
     partner_fees_ = update.fees;
     choices = apply_edited_options(synchronized) || choices;
     if (!keys && !choices) return false;

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "instance/registry/stored_overrides.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/program.hpp"
 
@@ -67,6 +68,7 @@ void LiveConfiguration::update_proposer_facts() {
     for (PublicKey& key : keys) key = registry_.validator_key(key);
     const std::size_t before = proposer_facts_.keys_without_fee_recipient;
     proposer_facts_ = find_proposer_facts(registry_.proposers(), keys, gloas_, !settings_.cluster_node.empty());
+    proposer_facts_.stored_overrides = find_stored_overrides(registry_, settings_, keys);
     const std::size_t missing = proposer_facts_.keys_without_fee_recipient;
     if (missing > 0 && missing != before) log_warn("{}", describe_missing_fee_recipients(proposer_facts_));
 }

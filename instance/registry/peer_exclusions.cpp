@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "healthcheck/endpoint.hpp"
+#include "instance/keymanager/change_log.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/tick.hpp"
@@ -35,6 +36,17 @@ duties::ExcludedKeys updated_copy(const duties::ExcludedKeys& before, const duti
     }
     for (const PublicKey& key : received.disabled) keys.forgotten.erase(key);
     return keys;
+}
+
+void log_disabled_keys(const duties::ExcludedKeys& before, const duties::ExcludedKeys& after) {
+    keymanager::ChangeLog log{"the other instance"};
+    const auto state = [](const duties::ExcludedKeys& keys, const PublicKey& key) {
+        return keys.disabled.contains(key) || keys.forgotten.contains(key) ? "disabled" : "enabled";
+    };
+    std::set<PublicKey> keys = before.disabled;
+    keys.insert(after.disabled.begin(), after.disabled.end());
+    for (const PublicKey& key : keys) log.add(key, "state", state(before, key), state(after, key));
+    log.write();
 }
 
 }  // namespace
@@ -95,6 +107,7 @@ Task<Result<void>> PeerExclusions::take(std::string json) {
     if (keys == registry_.peer_exclusions() || !in_force(SafetyRule::kPeerExclusionsApply)) co_return success();
     log_info("The other instance has {} disabled and {} deleted keys; they do not sign here either", keys.disabled.size(),
              keys.deleted.size());
+    log_disabled_keys(registry_.peer_exclusions(), keys);
     registry_.set_peer_exclusions(std::move(keys));
     on_change_();
     save();

@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "instance/keymanager/change_log.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
@@ -48,6 +49,35 @@ Result<duties::ProposerFile> parse_source(const std::string& text, const std::st
         return duties::ProposerFile{.defaults = {address.value()}};
     }
     return duties::parse_followed_settings(text, name, replaces_settings);
+}
+
+std::vector<duties::RegistryEntry> entries_of(const duties::ValidatorRegistry& registry) {
+    std::vector<duties::RegistryEntry> entries;
+    for (const PublicKey& key : registry.keys()) entries.push_back(registry.find(key));
+    return entries;
+}
+
+// `before`: from entries_of().
+void log_changed_entries(const std::string& caller, const std::vector<duties::RegistryEntry>& before,
+                         const duties::ValidatorRegistry& registry) {
+    keymanager::ChangeLog log{caller};
+    for (const duties::RegistryEntry& entry : before) {
+        const PublicKey key = entry.key.value_or(PublicKey{});
+        const duties::RegistryEntry after = registry.find(key);
+        log.add(key, entry.settings, after.settings);
+        log.add(key, "state", to_string(entry.status), to_string(after.status));
+    }
+    log.write();
+}
+
+void log_changed_list(const std::string& file, const std::vector<PublicKey>& before, const std::vector<PublicKey>& after) {
+    std::set<PublicKey> removed{before.begin(), before.end()};
+    keymanager::ChangeLog log{"an edit of " + file};
+    for (const PublicKey& key : std::set<PublicKey>{after.begin(), after.end()}) {
+        if (removed.erase(key) == 0) log.add(key, "state", "not listed", "listed");
+    }
+    for (const PublicKey& key : removed) log.add(key, "state", "listed", "not listed");
+    log.write();
 }
 
 }  // namespace
@@ -125,6 +155,7 @@ Task<Result<void>> SettingsFollower::apply_key_list(Source& source, Version vers
     if (source.applied) {
         log_info("Applied the changed list of remote keys from {}: {}, before {}", source.location,
                  count_text(keys.value().size(), "key"), source.keys.size());
+        log_changed_list(source.location, source.keys, keys.value());
     }
     source.keys = std::move(keys).value();
     source.applied = version.digest;
@@ -146,6 +177,7 @@ Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
     for (const std::string& warning : parsed.value().warnings) log_warn("Proposer settings: {}", warning);
     const std::vector<PublicKey> keys = registry_.keys();
     const duties::FeeRecipients before = fee_recipients_of(registry_, keys);
+    const std::vector<duties::RegistryEntry> entries = entries_of(registry_);
     if (has_one_address) {
         registry_.set_file_address(source.location, parsed.value().defaults.fee_recipient.value_or(Address{}));
     } else {
@@ -157,6 +189,7 @@ Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
     if (source.applied) {
         log_info("Applied the changed settings from {}; {}", name,
                  duties::describe_fee_recipient_changes(before, fee_recipients_of(registry_, keys)));
+        log_changed_entries("an edit of " + name, entries, registry_);
     }
     source.applied = version.digest;
     co_return success();

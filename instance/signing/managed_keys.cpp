@@ -127,6 +127,9 @@ keymanager::ManagerHooks ManagedKeys::manager_hooks() {
         registry_.set_keymanager(manager_.key_registry());
         hooks_.on_settings();
     };
+    hooks.effective = [this](const PublicKey& key) {
+        return (key == keymanager::kDefaultsKey ? registry_.find_unnamed({}) : registry_.find(key)).settings;
+    };
     hooks.followed = [this] {
         return keymanager::followed_sources(settings_.proposer_settings, settings_.fee_recipient_file,
                                             registry_.fee_recipient_files());

@@ -213,6 +213,15 @@ RegistryEntry ValidatorRegistry::find_local(const PublicKey& key) const {
     return entry;
 }
 
+RegistryEntry ValidatorRegistry::find_configured(const PublicKey& key) const {
+    RegistryEntry entry{key, location(share_key(key)), status(share_key(key))};
+    apply_files(share_key(key), entry);
+    if (validator_key(key) != share_key(key)) apply_files(validator_key(key), entry);
+    apply_file_defaults(entry);
+    apply_source(options_.defaults, SettingOrigin::kOptions, entry);
+    return entry;
+}
+
 RegistryEntry ValidatorRegistry::find_unnamed(const ProposerChoice& of_folder) const {
     RegistryEntry entry{.location = KeyLocation::kFolder};
     apply_source(of_folder, SettingOrigin::kKeyFolder, entry);
@@ -353,10 +362,14 @@ void ValidatorRegistry::apply_files(const PublicKey& key, RegistryEntry& entry) 
     if (file != file_of_key_.end()) apply_source(choice_in_file(file->second), SettingOrigin::kFeeRecipientFile, entry);
 }
 
-void ValidatorRegistry::apply_defaults(RegistryEntry& entry) const {
+void ValidatorRegistry::apply_file_defaults(RegistryEntry& entry) const {
     apply_source(folder_defaults_, SettingOrigin::kKeyFolder, entry);
     apply_source(choice_in_file(options_.fee_recipient_file), SettingOrigin::kFeeRecipientFile, entry);
     apply_source(proposer_file_.defaults, SettingOrigin::kProposerDefaults, entry);
+}
+
+void ValidatorRegistry::apply_defaults(RegistryEntry& entry) const {
+    apply_file_defaults(entry);
     apply_source(stored_defaults(), SettingOrigin::kCommand, entry);
     apply_source(options_.defaults, SettingOrigin::kOptions, entry);
 }

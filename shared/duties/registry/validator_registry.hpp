@@ -137,6 +137,8 @@ public:
     [[nodiscard]] RegistryEntry find(const PublicKey& key) const;
     // The entry for exactly this key from this instance's own sources, without the DV cluster's registration.
     [[nodiscard]] RegistryEntry find_local(const PublicKey& key) const;
+    // The entry as it would be without the values from the Keymanager API and `holdfast set`.
+    [[nodiscard]] RegistryEntry find_configured(const PublicKey& key) const;
     // Both return any key outside the DV cluster unchanged.
     [[nodiscard]] PublicKey share_key(const PublicKey& key) const;
     [[nodiscard]] PublicKey validator_key(const PublicKey& key) const;
@@ -199,6 +201,7 @@ private:
     void apply_own(const PublicKey& key, RegistryEntry& entry) const;
     void apply_own_of_both_keys(const PublicKey& key, RegistryEntry& entry) const;
     void apply_files(const PublicKey& key, RegistryEntry& entry) const;
+    void apply_file_defaults(RegistryEntry& entry) const;
     void apply_defaults(RegistryEntry& entry) const;
     void apply_stored_builders();
     void update_proposers();
