@@ -162,8 +162,8 @@ inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::k
 enum class DamagedFile : std::uint8_t {
     kProposerSettings,
     kFolderSettings,
-    kKeyRegistry,
-    kKeyRegistryCopy,
+    kKeyRegistryJournal,
+    kAcceptedSettings,
     kHalts,
     kDuties,
     kSomeKeystores,  // those of the first two keys; only missing, and restored when the fault ends

@@ -103,7 +103,6 @@ class OneMachine(AlarmTest):
         self.machine.holdfast("set", "--notify", self.phone.secret_url)
         self.machine.stop("primary")
         pathlib.Path(self.machine.path("var/log/holdfast/primary.log")).write_text("")
-        pathlib.Path(self.machine.path("var/lib/holdfast/primary/keymanager/book.json")).write_text("damaged")
         self.machine.set_option("primary", "proposer-settings", "http://127.0.0.1:1/settings")
         self.machine.holdfast("setup", code=1)
         self.assertIn(f"Using notify from `holdfast set`: {self.phone.url}/...", self.machine.logs())

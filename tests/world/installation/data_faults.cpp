@@ -97,8 +97,8 @@ private:
     [[nodiscard]] std::filesystem::path file_of(std::size_t instance, DamagedFile file) const {
         const std::filesystem::path data = data_of(instance, false);
         switch (file) {
-            case DamagedFile::kKeyRegistry: return data / "keymanager/book.json";
-            case DamagedFile::kKeyRegistryCopy: return data / "keymanager/book.copy.json";
+            case DamagedFile::kKeyRegistryJournal: return data / "keymanager/registry.sqlite-journal";
+            case DamagedFile::kAcceptedSettings: return data / "accepted-settings";
             case DamagedFile::kHalts: return data / "instance-halts.json";
             case DamagedFile::kDuties: return data / "duties.json";
             default:
