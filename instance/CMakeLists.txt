@@ -10,6 +10,7 @@ holdfast_module(instance_services
         keymanager/key_sync.cpp keymanager/local_api.cpp
         keymanager/manager.cpp keymanager/manager_sync.cpp keymanager/pairing.cpp keymanager/pairing_query.cpp
         keymanager/pairing_secret.cpp keymanager/protectors.cpp keymanager/requests.cpp
+        keymanager/registry_writer.cpp
         notify/dispatcher.cpp notify/events.cpp notify/message_queue.cpp notify/messages.cpp notify/milestones.cpp
         notify/lost_proposals.cpp
         notify/notifications.cpp notify/ping.cpp notify/receiver.cpp notify/record.cpp notify/warnings.cpp

@@ -171,9 +171,11 @@ Result<void> delete_copied_keys(const LocalInstance& instance, const Installatio
         const keymanager::KeyRow* row = installation.book->find(key);
         if (copied.contains(key) || (row != nullptr && row->remote)) keys.push_back(key);
     }
+    const Progress progress = keys.size() > kKeysPerDeletion ? make_progress_bar("deleting keys") : Progress{};
     for (std::size_t first = 0; first < keys.size(); first += kKeysPerDeletion) {
         const std::size_t count = std::min(kKeysPerDeletion, keys.size() - first);
         HOLDFAST_TRY(removal.response, delete_at_instance(instance, std::span{keys}.subspan(first, count)));
+        if (progress) progress(first + count, keys.size());
     }
     removal.deleted_at_instance = keys.size();
     return success();

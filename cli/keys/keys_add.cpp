@@ -71,10 +71,12 @@ Result<Addition> send_keys(const LocalInstance& instance, const signing::Keystor
                            const Root& chain) {
     Addition addition;
     const std::vector<PublicKey>& keys = load.loaded.keys;
+    const Progress progress = keys.size() > kKeysPerRequest ? make_progress_bar("adding keys") : Progress{};
     for (std::size_t first = 0; first < keys.size(); first += kKeysPerRequest) {
         const std::size_t end = std::min(keys.size(), first + kKeysPerRequest);
         HOLDFAST_TRY(addition.last_response,
                      instance.call("POST", "/v1/keys", render_addition(load, first, end, history, chain)));
+        if (progress) progress(end, keys.size());
         for (std::size_t i = first; i < end; ++i) {
             const Json::Value& result = items(addition.last_response["keys"])[static_cast<Json::ArrayIndex>(i - first)];
             const std::string status = text_in(result, "status");

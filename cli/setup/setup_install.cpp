@@ -505,7 +505,7 @@ private:
             HOLDFAST_TRY(make_folder_at(store.parent_path(), Access::kPrivate));
             HOLDFAST_TRY(make_folder_at(store, Access::kPrivate));
             // A store without a registry counts as damaged.
-            HOLDFAST_TRY(keymanager::KeyFiles{store}.save_registry(keymanager::KeyRegistry{plan_.instance}.render()));
+            HOLDFAST_TRY(keymanager::KeyFiles{store}.save_registry(keymanager::KeyRegistry{plan_.instance}));
             HOLDFAST_TRY(key.value().save(store));
         }
         warn_of_stored_changes(layout_, plan_.instance);

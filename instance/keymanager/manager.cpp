@@ -84,6 +84,7 @@ bool Manager::apply_edited_options(bool synchronized) {
 
 Result<signing::LoadedKeys> Manager::begin(bool read_only) {
     HOLDFAST_TRY(key_registry_, files_.load_registry(deps_.instance));
+    const std::uint64_t loaded = key_registry_.changes();
     key_registry_.record_options(deps_.options, deps_.option_dates);
     key_registry_.record_options(deps_.alarm_options);
     apply_edited_options(false);
@@ -93,8 +94,8 @@ Result<signing::LoadedKeys> Manager::begin(bool read_only) {
             log_info("The default {} comes from `holdfast set`, and differs from this instance's options", to_string(setting));
     }
     if (!read_only) {
-        const Result<void> repaired = files_.repair_registry(key_registry_.render());
-        if (!repaired) log_warn("{}", repaired.error().message);
+        const Result<void> written = writer_.begin(loaded);
+        if (!written) log_warn("{}", written.error().message);
         files_.remove_deleted(key_registry_);
     }
     unlisted_ = files_.unlisted_keys(key_registry_);
@@ -139,9 +140,10 @@ void Manager::notify_changed(bool keys, bool choices) {
     changed_.notify_all();
 }
 
-void Manager::store_registry() {
-    const auto text = std::make_shared<const std::string>(key_registry_.render());
-    deps_.disk.store(files_.folder().string(), [files = files_, text] { return files.save_registry(*text); });
+void Manager::notify_settings_changed(const std::vector<PublicKey>& keys) {
+    if (!hooks_.on_key_settings || std::ranges::contains(keys, kDefaultsKey)) return notify_changed(false, true);
+    hooks_.on_key_settings(keys);
+    changed_.notify_all();
 }
 
 // Renders the rows only after taking the lock, so that the last write contains every change.
@@ -150,9 +152,7 @@ Task<Result<void>> Manager::save() {
     while (saving_.locked) co_await saving_.released.wait();
     const TaskLock lock{saving_};
     const std::uint64_t changes = key_registry_.changes();
-    store_registry();
-    std::string folder = files_.folder().string();
-    Result<void> written = co_await deps_.disk.flush(std::move(folder));
+    Result<void> written = co_await writer_.save();
     if (written && changes == key_registry_.changes()) unsaved_ = false;
     co_return written;
 }
@@ -203,18 +203,24 @@ Task<Manager::Enrolment> Manager::enrol(std::vector<PublicKey> keys, std::vector
     co_return enrolment;
 }
 
-Task<Result<void>> Manager::store(std::shared_ptr<Decryption> decryption, std::vector<std::size_t> which) {
-    const std::size_t count = which.size();
+Task<Result<void>> Manager::store(std::vector<signing::KeyToStore> keys, std::shared_ptr<const void> owner) {
+    constexpr std::size_t kBatch = KeyFiles::kKeysPerWrite;
+    const std::size_t batches = (keys.size() + kBatch - 1) / kBatch;
     return deps_.disk.writer().try_each(
-        count, [files = files_, decryption = std::move(decryption), which = std::move(which)](std::size_t i) {
-            const DecryptedKey& opened = decryption->opened[which[i]]->value();
-            return files.store(opened.secret, opened.key);
+        batches, [files = files_, keys = std::move(keys), owner = std::move(owner)](std::size_t i) {
+            return files.store(std::span{keys}.subspan(i * kBatch, std::min(kBatch, keys.size() - i * kBatch)));
         });
 }
 
 // Writes the rows last: a keystore without a row does not sign.
 Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vector<std::size_t> which) {
-    const Result<void> stored = co_await store(decryption, which);
+    std::vector<signing::KeyToStore> secrets;
+    for (const std::size_t i : which) {
+        const DecryptedKey& opened = decryption->opened[i]->value();
+        secrets.push_back({opened.secret.view(), opened.key});
+    }
+    std::shared_ptr<const void> owner = decryption;
+    const Result<void> stored = co_await store(std::move(secrets), std::move(owner));
     HOLDFAST_CO_TRY(stored);
     signing::LoadedKeys loaded;
     ChangeLog log{decryption->caller};
@@ -236,7 +242,7 @@ Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vec
         for (const PublicKey& key : loaded.keys)
             key_registry_.put(key, KeyRow{KeyState::kGone, false, {}, {}, {}}, deps_.clock.now());
         // Otherwise the write could succeed later, and a restart would sign with keys whose import was refused.
-        store_registry();
+        writer_.store();
     }
     notify_changed(true, true);
     co_return saved;
@@ -373,7 +379,6 @@ Task<std::vector<Status>> Manager::import_remote(std::vector<RemoteKey> keys, st
 }
 
 Task<bool> Manager::confirmed(std::uint64_t change) {
-    const SteadyTime deadline = deps_.clock.steady() + deps_.confirmation_timeout;
     const Result<std::map<std::string, Duration>> heard = co_await deps_.protectors.instances();
     if (!heard) co_return false;
     std::set<std::string> others{key_registry_.partners().begin(), key_registry_.partners().end()};
@@ -392,8 +397,8 @@ Task<bool> Manager::confirmed(std::uint64_t change) {
             return partner != partners_.end() && partner->second.confirmed >= change;
         });
     };
-    bool in_time = true;
-    while (!all_confirmed() && in_time) in_time = co_await changed_.wait_until(deps_.clock, deadline);
+    std::function<bool()> is_done = all_confirmed;
+    co_await wait_while_confirming(std::move(is_done));
     co_return all_confirmed();
 }
 
@@ -657,7 +662,7 @@ Task<Result<bool>> Manager::set_settings(std::vector<PublicKey> keys, std::vecto
         log.add_stored(key, before, settings_of(key));
     }
     log.write();
-    notify_changed(false, true);
+    notify_settings_changed(keys);
     const Result<void> saved = co_await save();
     if (!saved)
         co_return with_context("the change applies, but a restart would undo it; repeat it after fixing this", saved.error());

@@ -19,6 +19,7 @@
 #include "instance/alarms/announced_fees.hpp"
 #include "instance/keymanager/change_log.hpp"
 #include "instance/keymanager/protectors.hpp"
+#include "instance/keymanager/registry_writer.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/base/state_files.hpp"
 #include "shared/base/time.hpp"
@@ -61,6 +62,8 @@ struct ManagerHooks {
     // Called when the set of keys, or a key's settings, have changed. May be empty.
     std::function<void()> on_keys;
     std::function<void()> on_settings;
+    // Instead of on_settings, if only the stored settings of these keys have changed. May be empty.
+    std::function<void(const std::vector<PublicKey>&)> on_key_settings{};
     // See ValidatorRegistry::applied_entry(). May be empty.
     std::function<signing::KeySettings(const PublicKey&)> applied_entry{};
     // The settings that apply to a key, or the defaults for kDefaultsKey. May be empty.
@@ -77,7 +80,8 @@ struct ManagerDependencies {
     protection::ChainIdentity chain;
     std::string instance;  // our name
     std::string run;       // unique to this run of the process
-    // How long to wait for the other instance to confirm a deletion before the key is halted at the protectors.
+    // How long to wait for the other instance to confirm another part of the changes. A deleted key is then halted at the
+    // protectors.
     Duration confirmation_timeout{std::chrono::seconds{10}};
     // Instances that the operator has retired. Their confirmation is not awaited, unless they turn out to be alive.
     std::set<std::string> retired{};
@@ -120,7 +124,7 @@ public:
     // Each sync message carries the sender's latest value.
     void share_fees(instance::AnnouncedFees fees) { own_fees_ = std::move(fees); }
     [[nodiscard]] const std::optional<instance::AnnouncedFees>& fees_of_partner() const { return partner_fees_; }
-    // Whether each other instance has confirmed all changes made so far. Waits for them, up to `confirmation_timeout`.
+    // Whether each other instance has confirmed all changes made so far. Waits for them as long as they make progress.
     Task<std::map<std::string, bool>> wait_for_partners();
     // Whether another instance has ever synchronized, and is not retired.
     [[nodiscard]] bool has_partner() const;
@@ -191,6 +195,7 @@ private:
     KeyFiles files_;
     ManagerHooks hooks_;
     KeyRegistry key_registry_;
+    RegistryWriter writer_{key_registry_, files_, deps_.disk};
     std::map<std::string, Partner> partners_;
     std::optional<instance::AnnouncedFees> own_fees_;
     std::optional<instance::AnnouncedFees> partner_fees_;
@@ -209,11 +214,13 @@ private:
     [[nodiscard]] AlarmValues alarms_in_effect() const { return key_registry_.alarms().applied_to(deps_.alarm_options.values); }
     // Calls the hooks and wakes waiting tasks after a change.
     void notify_changed(bool keys, bool choices);
+    void notify_settings_changed(const std::vector<PublicKey>& keys);
+    // Waits until `is_done`. Each confirmation of more changes extends the wait by `confirmation_timeout`.
+    Task<void> wait_while_confirming(std::function<bool()> is_done);
     // Returns whether a default has changed.
     bool apply_edited_options(bool synchronized);
     Task<Result<void>> save();
 
-    void store_registry();
     static Task<void> decrypt_one(WorkerPool& workers, std::shared_ptr<Decryption> decryption, std::size_t which);
     Task<Result<std::vector<Record>>> parse_history(std::string history);
     // An error message for each key that could not be enrolled. The protectors hold the data of all other keys.
@@ -223,7 +230,8 @@ private:
         std::set<PublicKey> uncovered{};  // keys without an entry in the slashing-protection data
     };
     Task<Enrolment> enrol(std::vector<PublicKey> keys, std::vector<Record> history);
-    Task<Result<void>> store(std::shared_ptr<Decryption> decryption, std::vector<std::size_t> which);
+    // `owner` keeps the secrets alive.
+    Task<Result<void>> store(std::vector<signing::KeyToStore> keys, std::shared_ptr<const void> owner);
     Task<Result<void>> use(std::shared_ptr<Decryption> decryption, std::vector<std::size_t> which);
 
     // Stops the keys here and on the other instance, or else halts them at the protectors, in which case it returns a note.

@@ -138,19 +138,39 @@ std::unique_ptr<Result<Manager::SyncMessage>> Manager::parse_sync_message(const 
     return std::make_unique<Result<SyncMessage>>(parse());
 }
 
+Task<void> Manager::wait_while_confirming(std::function<bool()> is_done) {
+    const auto progress = [this] {
+        std::uint64_t sum = 0;
+        for (const auto& [name, partner] : partners_) sum += partner.confirmed;
+        return sum;
+    };
+    // Later changes are no progress: an instance that is in contact keeps confirming them while we wait for another one.
+    const std::uint64_t most = key_registry_.changes() * std::max<std::size_t>(partners_.size(), 1);
+    std::uint64_t reached = progress();
+    SteadyTime deadline = deps_.clock.steady() + deps_.confirmation_timeout;
+    for (bool in_time = true; in_time && !is_done();) {
+        in_time = co_await changed_.wait_until(deps_.clock, deadline);
+        if (std::min(progress(), most) <= reached) continue;
+        reached = progress();
+        deadline = deps_.clock.steady() + deps_.confirmation_timeout;
+    }
+}
+
 Task<std::map<std::string, bool>> Manager::wait_for_partners() {
-    const SteadyTime deadline = deps_.clock.steady() + deps_.confirmation_timeout;
-    const std::uint64_t change = key_registry_.changes();
-    std::map<std::string, bool> confirmations;
-    for (bool in_time = true;;) {
+    const auto find_confirmations = [this, change = key_registry_.changes()] {
+        std::map<std::string, bool> confirmations;
         for (const std::string& name : key_registry_.partners()) {
             const auto partner = partners_.find(name);
             if (!deps_.retired.contains(name))
                 confirmations[name] = partner != partners_.end() && partner->second.confirmed >= change;
         }
-        if (!in_time || std::ranges::all_of(confirmations, [](const auto& one) { return one.second; })) co_return confirmations;
-        in_time = co_await changed_.wait_until(deps_.clock, deadline);
-    }
+        return confirmations;
+    };
+    std::function<bool()> is_done = [find_confirmations] {
+        return std::ranges::all_of(find_confirmations(), [](const auto& one) { return one.second; });
+    };
+    co_await wait_while_confirming(std::move(is_done));
+    co_return find_confirmations();
 }
 
 bool Manager::has_partner() const {
@@ -220,37 +240,39 @@ bool Manager::merge_keys(const SyncMessage& update, bool with_keystore) {
 
 bool Manager::merge_without_files(const SyncMessage& update, bool synchronized) {
     const bool keys = merge_keys(update, false);
-    bool choices = false;
+    std::vector<PublicKey> chosen;
     ChangeLog log{"the instance " + update.from};
     for (const auto& [key, row] : update.choices) {
         const ChangeLog::Settings before = settings_of(key);
         if (!key_registry_.merge(key, row, update.from)) continue;
         log.add_stored(key, before, settings_of(key));
-        choices = true;
+        chosen.push_back(key);
     }
     const AlarmValues alarms_before = alarms_in_effect();
-    choices = key_registry_.merge(update.alarms) || choices;
+    const bool alarms = key_registry_.merge(update.alarms);
     log.add_alarms(alarms_before, alarms_in_effect());
     log.write();
     partner_fees_ = update.fees;
-    choices = apply_edited_options(synchronized) || choices;
-    if (!keys && !choices) return false;
+    const bool affects_all = apply_edited_options(synchronized) || alarms || keys;
+    if (!affects_all && chosen.empty()) return false;
     unsaved_ = true;
-    notify_changed(keys, true);
+    if (affects_all) {
+        notify_changed(keys, true);
+    } else {
+        notify_settings_changed(chosen);
+    }
     return true;
 }
 
 // Keystores are written before their rows are applied.
 Task<Result<bool>> Manager::add_keystores(std::shared_ptr<SyncMessage> update) {
-    std::vector<PublicKey> opened_keys;
+    std::vector<signing::KeyToStore> secrets;
     for (const auto& [key, row] : update->keys) {
-        if (update->opened.contains(key)) opened_keys.push_back(key);
+        if (update->opened.contains(key)) secrets.push_back({update->opened.at(key).secret.view(), key});
     }
-    if (opened_keys.empty()) co_return false;
-    std::function<Result<void>(std::size_t)> store = [files = files_, update, opened_keys](std::size_t i) {
-        return files.store(update->opened.at(opened_keys[i]).secret, opened_keys[i]);
-    };
-    const Result<void> stored = co_await deps_.disk.writer().try_each(opened_keys.size(), std::move(store));
+    if (secrets.empty()) co_return false;
+    std::shared_ptr<const void> owner = update;
+    const Result<void> stored = co_await store(std::move(secrets), std::move(owner));
     HOLDFAST_CO_TRY(stored);
     if (!merge_keys(*update, true)) co_return false;
     unsaved_ = true;

@@ -42,7 +42,8 @@ SignerStackDependencies KeyRuntime::signer_dependencies() {
                 [this] {
                     configuration_.on_settings();
                     alarms_.update(signer_.managed()->stored_alarms());
-                }};
+                },
+            .on_key_settings = [this] { configuration_.on_key_settings(); }};
 }
 
 Task<Result<void>> KeyRuntime::load(Extension& extension) {
@@ -66,6 +67,7 @@ Task<Result<void>> KeyRuntime::load(Extension& extension) {
 void KeyRuntime::follow() {
     context_.background.spawn("excluded keys", exclusions_.run());
     context_.background.spawn("fee recipients", fee_watch_.run(signer_.managed()));
+    context_.background.spawn("changed settings", configuration_.run(context_.clock));
     context_.background.spawn("expected keys", watch_.run());
     auto on_change = [this] {
         apply_key_list();

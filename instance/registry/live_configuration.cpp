@@ -87,7 +87,31 @@ void LiveConfiguration::check_fee_recipients(const std::vector<PublicKey>& keys)
     if (!unsafe_.reason.empty() && unsafe_.reason != before) log_warn("The fee recipient {}", unsafe_.reason);
 }
 
+void LiveConfiguration::on_key_settings() {
+    // on_settings() visits every key, which takes a few milliseconds for this many.
+    constexpr std::size_t kImmediateKeysMax = 64;
+    if (!runs_ || configuration_.key_count <= kImmediateKeysMax) return on_settings();
+    ++deferred_changes_;
+    deferred_.notify_all();
+}
+
+Task<void> LiveConfiguration::run(Clock& clock) {
+    constexpr Duration kQuietTime = std::chrono::milliseconds{250};
+    constexpr Duration kDelayMax = std::chrono::seconds{4};
+    runs_ = true;
+    for (;;) {
+        while (deferred_changes_ == 0) co_await deferred_.wait();
+        const SteadyTime latest = clock.steady() + kDelayMax;
+        for (std::size_t seen = 0; seen != deferred_changes_ && clock.steady() < latest;) {
+            seen = deferred_changes_;
+            co_await sleep_for(clock, kQuietTime);
+        }
+        if (deferred_changes_ > 0) on_settings();
+    }
+}
+
 void LiveConfiguration::on_settings() {
+    deferred_changes_ = 0;
     on_keys();
     update_proposers();
 }

@@ -31,6 +31,10 @@ public:
 
     void on_keys();
     void on_settings();
+    // The stored settings of some keys have changed. With many keys, run() passes on a series of such changes at once.
+    void on_key_settings();
+    // Ends by cancellation.
+    Task<void> run(Clock& clock);
     // Keys may also have been enabled or disabled.
     void on_sources_changed();
     void on_primary(const healthcheck::PolledAnswer& answer);
@@ -59,6 +63,9 @@ private:
     std::vector<PublicKey> last_keys_;                   // as of when there last were any
     std::optional<std::string> primary_fee_recipients_;  // its digest; none before the first poll, empty if unknown
     RegisteredValues polled_;                            // the primary's, at the latest poll; empty if that has failed
+    std::size_t deferred_changes_{0};
+    bool runs_{false};
+    Notifier deferred_;
 
     void check_fee_recipients(const std::vector<PublicKey>& keys);
     void update_proposer_facts();

@@ -127,6 +127,10 @@ keymanager::ManagerHooks ManagedKeys::manager_hooks() {
         registry_.set_keymanager(manager_.key_registry());
         hooks_.on_settings();
     };
+    hooks.on_key_settings = [this](const std::vector<PublicKey>& keys) {
+        for (const PublicKey& key : keys) registry_.update_key(key);
+        hooks_.on_key_settings();
+    };
     hooks.effective = [this](const PublicKey& key) {
         return (key == keymanager::kDefaultsKey ? registry_.find_unnamed({}) : registry_.find(key)).settings;
     };

@@ -37,6 +37,7 @@ struct ManagedKeysHooks {
     // Called when the set of keys, or a key's settings, have changed in registry.
     std::function<void()> on_keys;
     std::function<void()> on_settings;
+    std::function<void()> on_key_settings;  // instead of on_settings, if no default has changed
     SignerHooks signers;
 };
 

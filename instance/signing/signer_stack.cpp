@@ -144,6 +144,7 @@ Task<Result<void>> SignerStack::load_managed() {
     hooks.expected = [this](const PublicKey& key) { return deps_.key_states.find(key); };
     hooks.on_keys = deps_.on_keys;
     hooks.on_settings = deps_.on_settings;
+    hooks.on_key_settings = deps_.on_key_settings;
     hooks.signers = signer_hooks();
     managed_ =
         std::make_unique<ManagedKeys>(deps_.executor, deps_.clock, deps_.settings, deps_.registry, deps_.cluster_http,

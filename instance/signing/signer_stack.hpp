@@ -44,6 +44,7 @@ struct SignerStackDependencies {
     // The Keymanager API has changed keys or settings.
     std::function<void()> on_keys;
     std::function<void()> on_settings;
+    std::function<void()> on_key_settings;
 };
 
 class SignerStack {

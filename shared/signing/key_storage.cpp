@@ -4,6 +4,8 @@
 #include <json/value.h>
 #include <openssl/crypto.h>
 #include <openssl/rand.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -15,6 +17,7 @@
 
 #include "shared/base/assert.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/new_files.hpp"
 #include "shared/base/text.hpp"
 #include "shared/base/toml_editor.hpp"
 #include "shared/signing/client_files.hpp"
@@ -178,11 +181,8 @@ TomlEntries toml_entries(const KeySettings& settings) {
     return entries;
 }
 
-}  // namespace
-
 // Writes the password first: a keystore without one would make every start fail.
 Result<void> store_key(SecretView secret, const PublicKey& key, const fs::path& folder) {
-    HOLDFAST_TRY(make_folder(folder));
     std::string password = random_password();
     Result<void> done = write_in(folder, to_hex(key) + ".txt", password);
     if (done) {
@@ -190,6 +190,68 @@ Result<void> store_key(SecretView secret, const PublicKey& key, const fs::path& 
     }
     OPENSSL_cleanse(password.data(), password.size());
     return done;
+}
+
+// As long as the suffix of write_file()'s temporary files, so that it is cleaned up like them.
+constexpr const char* kStagedSuffix = ".staged";
+
+Result<void> stage_file(const fs::path& file, std::string_view content) {
+    const std::string staged = file.string() + kStagedSuffix;
+    HOLDFAST_TRY(remove_file(staged));
+    HOLDFAST_TRY(write_new_file(staged, content));
+    if (::geteuid() != 0) return success();
+    struct stat owner {};
+    if (::stat(file.parent_path().c_str(), &owner) == 0 && ::lchown(staged.c_str(), owner.st_uid, owner.st_gid) == 0)
+        return success();
+    return failure(ErrorCode::kIo, "cannot change the owner of " + staged + ": " + std::system_category().message(errno));
+}
+
+Result<void> stage_key(const KeyToStore& one, const fs::path& folder) {
+    std::string password = random_password();
+    Result<void> done = stage_file(folder / (to_hex(one.key) + ".txt"), password);
+    if (done) {
+        done = stage_file(folder / (to_hex(one.key) + ".json"),
+                          encrypt_keystore(one.secret, password, KeyDerivation::kPbkdf2, true));
+    }
+    OPENSSL_cleanse(password.data(), password.size());
+    return done;
+}
+
+Result<void> store_staged(std::span<const KeyToStore> batch, const fs::path& folder) {
+    for (const KeyToStore& one : batch) {
+        HOLDFAST_TRY(stage_key(one, folder));
+    }
+    for (const char* extension : {".txt", ".json"}) {
+        HOLDFAST_TRY(sync_files_in(folder.string()));
+        for (const KeyToStore& one : batch) {
+            const std::string file = (folder / (to_hex(one.key) + extension)).string();
+            std::error_code error;
+            fs::rename(file + kStagedSuffix, file, error);
+            if (error) return failure(ErrorCode::kIo, "cannot write " + file + ": " + error.message());
+        }
+    }
+    return sync_files_in(folder.string());
+}
+
+}  // namespace
+
+Result<void> store_key_batch(std::span<const KeyToStore> batch, const fs::path& folder) {
+    // A batch syncs the whole file system, which is slow beside a busy execution client.
+    constexpr std::size_t kSyncedSinglyMax = 16;
+    HOLDFAST_TRY(make_folder(folder));
+    if (batch.size() <= kSyncedSinglyMax) {
+        for (const KeyToStore& one : batch) {
+            HOLDFAST_TRY(store_key(one.secret, one.key, folder));
+        }
+        return success();
+    }
+    Result<void> stored = store_staged(batch, folder);
+    if (stored) return stored;
+    for (const KeyToStore& one : batch) {
+        for (const char* extension : {".json", ".txt"})
+            static_cast<void>(remove_file(folder / (to_hex(one.key) + extension + kStagedSuffix)));
+    }
+    return stored;
 }
 
 // A key is removable if no client's list refers to its files.
@@ -262,13 +324,16 @@ Result<StoredKeys> store_keys(const LoadedKeys& loaded, const std::unordered_map
     };
     // Write the settings first, so that no key proposes without its fee recipient.
     HOLDFAST_TRY(edit_settings(folder, add_missing));
+    constexpr std::size_t kKeysPerBatch = 1000;
     StoredKeys stored;
+    std::vector<KeyToStore> batch;
     for (std::size_t i = 0; i < loaded.keys.size(); ++i) {
         const bool is_new = !known.contains(loaded.keys[i]);
-        if (is_new) {
-            HOLDFAST_TRY(store_key(loaded.vault.at(i), loaded.keys[i], folder));
-        }
+        if (is_new) batch.push_back({loaded.vault.at(i), loaded.keys[i]});
         ++(is_new ? stored.added : stored.known);
+        if (batch.size() < kKeysPerBatch && i + 1 < loaded.keys.size()) continue;
+        HOLDFAST_TRY(store_key_batch(batch, folder));
+        batch.clear();
         if (progress) progress(i + 1, loaded.keys.size());
     }
     return stored;

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -36,8 +37,13 @@ struct StoredKeys {
                                             const std::filesystem::path& folder, const Progress& progress,
                                             const std::vector<PublicKey>& disabled = {});
 
-// Stores one key regardless of the directory's contents, creating the directory if needed. Durable on return.
-[[nodiscard]] Result<void> store_key(SecretView secret, const PublicKey& key, const std::filesystem::path& folder);
+struct KeyToStore {
+    SecretView secret;
+    PublicKey key;
+};
+// Stores the keys regardless of the directory's contents, creating the directory if needed. Durable on return, after a number
+// of syncs that does not grow with the keys. A crash leaves no partial keystore, and none without its password.
+[[nodiscard]] Result<void> store_key_batch(std::span<const KeyToStore> batch, const std::filesystem::path& folder);
 
 // remove_keys() deletes each key's keystore, its password unless that is shared, and its settings in kKeySettingsFile. `all` is
 // the directory's contents. Both return kInvalidArgument, and nothing is removed, for a key in a client's own list or wallet.

@@ -38,7 +38,6 @@ enum class SafetyRule : std::uint8_t {
     // S4: files and settings
     kEmptySettingsRejected,
     kLastValidSettingsApply,
-    kKeyRegistryHasCopy,
     kLaterChangeWins,
     kPeerExclusionsApply,
     // S6: chain splits

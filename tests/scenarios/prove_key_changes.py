@@ -11,11 +11,13 @@ violation and both imports and deletions were interrupted.
 """
 import argparse
 import collections
+import contextlib
 import dataclasses
 import glob
 import json
 import os
 import random
+import sqlite3
 import statistics
 import sys
 import threading
@@ -178,11 +180,11 @@ class KeyChanges:
         """Describes the state on disk of a change that got no response."""
         folder = os.path.join(self.data, "keymanager")
         row = "none"
-        try:
-            with open(os.path.join(folder, "book.json")) as file:
-                row = next((str(one["state"]) for one in json.load(file)["keys"] if one["pubkey"] == key.pubkey), row)
-        except FileNotFoundError:
-            pass
+        database = os.path.join(folder, "registry.sqlite")
+        if os.path.exists(database):
+            with contextlib.closing(sqlite3.connect(database)) as registry:
+                found = registry.execute("SELECT content FROM registry WHERE name = ?", ["key " + key.pubkey]).fetchone()
+            row = json.loads(found[0])["state"] if found else row
         keystore = os.path.exists(os.path.join(folder, "keys", key.pubkey + ".json"))
         history = self.recorded(key) >= QUORUM
         return f"row {row}, {'with' if keystore else 'no'} keystore, history {'recorded' if history else 'not yet recorded'}"

@@ -178,7 +178,8 @@ Result<void> install_replacement_state(const Layout& layout, const fs::path& bun
     std::error_code error;
     if (!fs::exists(bundle / kPackedRegistry, error)) return success();
     const fs::path store = layout.data_of(instance) / keymanager::kStoreFolder;
-    HOLDFAST_TRY(const std::string registry, read_file((bundle / kPackedRegistry).string(), SIZE_MAX));
+    HOLDFAST_TRY(const std::string packed, read_file((bundle / kPackedRegistry).string(), SIZE_MAX));
+    HOLDFAST_TRY(const keymanager::KeyRegistry registry, keymanager::KeyRegistry::parse(packed, instance));
     HOLDFAST_TRY(make_folder_at(store.parent_path(), Access::kPrivate));
     HOLDFAST_TRY(keymanager::KeyFiles{store}.save_registry(registry));
     // Their first contact may come long after the first start.

@@ -404,16 +404,21 @@ void ValidatorRegistry::update_proposers() {
     proposers_.default_gas_limit_from_file = is_from_file(general.origins.gas_limit);
     proposers_.gas_limits_from_files.clear();
     proposers_.by_key.clear();
-    const auto add = [this](const PublicKey& key) {
-        RegistryEntry own;
-        apply_own_of_both_keys(key, own);
-        proposers_.by_key.insert_or_assign(validator_key(key), own.settings);
-        if (is_from_file(own.origins.gas_limit)) proposers_.gas_limits_from_files.insert(validator_key(key));
-    };
-    for (const auto& [key, choice] : proposer_file_.by_key) add(key);
-    for (const auto& [key, choice] : folder_settings_) add(key);
+    for (const auto& [key, choice] : proposer_file_.by_key) update_key(key);
+    for (const auto& [key, choice] : folder_settings_) update_key(key);
     if (book_ == nullptr) return;
-    for (const PublicKey& key : book_->chosen()) add(key);
+    for (const PublicKey& key : book_->chosen()) update_key(key);
+}
+
+void ValidatorRegistry::update_key(const PublicKey& key) {
+    RegistryEntry own;
+    apply_own_of_both_keys(key, own);
+    proposers_.by_key.insert_or_assign(validator_key(key), own.settings);
+    if (is_from_file(own.origins.gas_limit)) {
+        proposers_.gas_limits_from_files.insert(validator_key(key));
+    } else {
+        proposers_.gas_limits_from_files.erase(validator_key(key));
+    }
 }
 
 }  // namespace holdfast::duties

@@ -126,6 +126,8 @@ public:
     void add_unlisted_keys(const std::vector<PublicKey>& keys) { unlisted_.insert(keys.begin(), keys.end()); }
     // The store must outlive all queries. Deletions take effect immediately; call this again after its settings change.
     void set_keymanager(const keymanager::KeyRegistry& book);
+    // Instead of that, if only the stored settings of this key have changed.
+    void update_key(const PublicKey& key);
     // Call it again whenever a registration changes.
     void set_cluster(const std::vector<ClusterValidator>& validators);
 

@@ -14,9 +14,9 @@
 #include "shared/base/text.hpp"
 #include "shared/ethereum/bls.hpp"
 #include "shared/signing/key_storage.hpp"
+#include "shared/signing/keymanager/registry_database.hpp"
 #include "shared/signing/keystore.hpp"
 #include "shared/signing/keystore_progress.hpp"
-#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::keymanager {
 
@@ -27,8 +27,10 @@ namespace fs = std::filesystem;
 // Whatever the instance has written, it must be able to read.
 constexpr std::size_t kRegistryBytesMax = SIZE_MAX;
 constexpr std::size_t kKeystoreBytesMax = 1U << 20U;
-constexpr const char* kRegistryFile = "book.json";
-constexpr const char* kRegistryCopyFile = "book.copy.json";
+constexpr const char* kRegistryFile = "registry.sqlite";
+// Of releases up to 0.5.1.
+constexpr const char* kBookFile = "book.json";
+constexpr const char* kBookCopyFile = "book.copy.json";
 // write_private_file() appends a dot and six characters to the name.
 constexpr std::size_t kTemporarySuffixSize = 7;
 
@@ -39,11 +41,27 @@ Result<void> remove_file(const fs::path& file) {
     return failure(ErrorCode::kIo, "cannot remove " + file.string() + ": " + error.message());
 }
 
-Result<KeyRegistry> parse_registry(const fs::path& file, const Result<std::string>& text, const std::string& owner) {
-    if (!text) return text.error();
-    Result<KeyRegistry> registry = KeyRegistry::parse(text.value(), owner);
+Result<KeyRegistry> load_database(const fs::path& file, const std::string& owner, bool only_head = false) {
+    HOLDFAST_TRY(std::vector<StoredRow> rows, read_registry_rows(file, only_head));
+    Result<KeyRegistry> registry = KeyRegistry::restore(std::move(rows), owner);
     if (!registry) return with_context(file.string() + " is unusable", registry.error());
     return registry;
+}
+
+Result<KeyRegistry> load_book(const fs::path& file, const std::string& owner) {
+    HOLDFAST_TRY(const std::string text, read_file(file.string(), kRegistryBytesMax));
+    Result<KeyRegistry> registry = KeyRegistry::parse(text, owner);
+    if (!registry) return with_context(file.string() + " is unusable", registry.error());
+    return registry;
+}
+
+// Either file suffices. kNotFound if both are missing.
+Result<KeyRegistry> load_books(const fs::path& folder, const std::string& owner) {
+    Result<KeyRegistry> book = load_book(folder / kBookFile, owner);
+    Result<KeyRegistry> copy = load_book(folder / kBookCopyFile, owner);
+    if (book && copy) book.value().merge(copy.value());
+    if (book || (!copy && book.error().code != ErrorCode::kNotFound)) return book;
+    return copy;
 }
 
 std::vector<fs::path> files_in(const fs::path& folder) {
@@ -81,64 +99,71 @@ Result<DecryptedKey> open_key(const EncryptedKey& sealed) {
 }
 
 Result<KeyRegistry> KeyFiles::load_registry(const std::string& owner) const {
-    const Result<std::string> text = read_file((folder_ / kRegistryFile).string(), kRegistryBytesMax);
-    const Result<std::string> copied = read_file((folder_ / kRegistryCopyFile).string(), kRegistryBytesMax);
-    Result<KeyRegistry> registry = parse_registry(folder_ / kRegistryFile, text, owner);
-    if (registry && copied && copied.value() == text.value()) return registry;
-    Result<KeyRegistry> copy = parse_registry(folder_ / kRegistryCopyFile, copied, owner);
-    if (registry && copy) registry.value().merge(copy.value());
+    // Read first, because a migration that runs meanwhile removes them after it has written the database.
+    Result<KeyRegistry> books = load_books(folder_, owner);
+    Result<KeyRegistry> registry = load_database(folder_ / kRegistryFile, owner);
+    // Both exist after an interrupted migration, or if an earlier release has run since.
+    if (registry && books) registry.value().merge(books.value());
     if (registry) return registry;
-    if (copy && in_force(SafetyRule::kKeyRegistryHasCopy)) {
-        log_warn("{}; using its copy {}", registry.error().message, kRegistryCopyFile);
-        return copy;
+    Error error = registry.error();
+    if (error.code == ErrorCode::kNotFound) {
+        if (books) return books;
+        if (books.error().code != ErrorCode::kNotFound) error = books.error();
     }
+    if (error.code == ErrorCode::kIo || error.code == ErrorCode::kRefused) return error;
     // The registry is the first file of a store.
-    const auto is_first_write = [this](const fs::path& file) { return is_temporary_file_of(file, folder_ / kRegistryFile); };
-    if (registry.error().code == ErrorCode::kNotFound && std::ranges::all_of(files_in(folder_), is_first_write)) {
-        return KeyRegistry{owner};
-    }
+    const auto is_first_write = [this](const fs::path& file) {
+        return is_temporary_file_of(file, folder_ / kRegistryFile) || is_temporary_file_of(file, folder_ / kBookFile);
+    };
+    if (error.code == ErrorCode::kNotFound && std::ranges::all_of(files_in(folder_), is_first_write)) return KeyRegistry{owner};
     return failure(ErrorCode::kMalformed,
-                   registry.error().message +
-                       ", and there is no valid copy, so it is unknown which keys were deleted and which fee recipients were "
-                       "set through the Keymanager API. Restore the file, or move " +
+                   error.message +
+                       ", so it is unknown which keys were deleted and which fee recipients were set through the Keymanager "
+                       "API. Restore the file, or move " +
                        folder_.string() + " away and keep it: it holds the keystores. See docs/reference/keymanager-api.md");
 }
 
 StoredAlarms KeyFiles::load_alarms() const {
-    std::optional<StoredAlarms> found;
-    for (const char* name : {kRegistryFile, kRegistryCopyFile}) {
-        const Result<std::string> text = read_file((folder_ / name).string(), kRegistryBytesMax);
-        const Result<StoredAlarms> alarms = text ? KeyRegistry::parse_alarms(text.value()) : text.error();
-        if (!alarms) continue;
-        if (!found) found = alarms.value();
-        found->merge(alarms.value());
-    }
-    return found.value_or(StoredAlarms{});
+    const Result<KeyRegistry> registry = is_current() ? load_database(folder_ / kRegistryFile, "", true) : load_registry("");
+    return registry ? registry.value().alarms() : StoredAlarms{};
 }
 
-Result<void> KeyFiles::save_registry(std::string_view text) const {
+bool KeyFiles::is_current() const {
+    std::error_code error;
+    return fs::exists(folder_ / kRegistryFile, error) && !fs::exists(folder_ / kBookFile, error) &&
+           !fs::exists(folder_ / kBookCopyFile, error);
+}
+
+Result<void> KeyFiles::update_registry(const std::vector<StoredRow>& rows) const {
+    return update_registry_rows(folder_ / kRegistryFile, rows);
+}
+
+Result<void> KeyFiles::complete_registry(const std::vector<StoredRow>& rows) const {
+    const Result<void> updated = update_registry(rows);
+    if (updated) return remove_books();
+    const bool is_lost = updated.error().code == ErrorCode::kNotFound || updated.error().code == ErrorCode::kMalformed;
+    return is_lost ? create_registry(rows) : updated;
+}
+
+Result<void> KeyFiles::save_registry(const KeyRegistry& registry) const { return create_registry(registry.stored_rows()); }
+
+Result<void> KeyFiles::create_registry(const std::vector<StoredRow>& rows) const {
     std::error_code error;
     fs::create_directories(folder_, error);
     if (!error) fs::permissions(folder_, fs::perms::owner_all, error);
     if (error) return failure(ErrorCode::kIo, "cannot create the directory " + folder_.string() + ": " + error.message());
-    HOLDFAST_TRY(write_private_file((folder_ / kRegistryFile).string(), text));
-    const Result<void> copied = write_private_file((folder_ / kRegistryCopyFile).string(), text);
-    if (copied) return success();
-    // An outdated copy could revive a deleted key.
-    log_warn("{}", copied.error().message);
-    return remove_file(folder_ / kRegistryCopyFile);
+    HOLDFAST_TRY(create_registry_database(folder_ / kRegistryFile, rows));
+    return remove_books();
 }
 
-Result<void> KeyFiles::repair_registry(std::string_view text) const {
-    for (const char* name : {kRegistryFile, kRegistryCopyFile}) {
-        const Result<std::string> stored = read_file((folder_ / name).string(), kRegistryBytesMax);
-        if (!stored || stored.value() != text) return save_registry(text);
-    }
-    return success();
+// With an outdated book, an earlier release would sign with deleted keys. Without one, it refuses to start.
+Result<void> KeyFiles::remove_books() const {
+    HOLDFAST_TRY(remove_file(folder_ / kBookCopyFile));
+    return remove_file(folder_ / kBookFile);
 }
 
-Result<void> KeyFiles::store(const signing::Secret& secret, const PublicKey& key) const {
-    return signing::store_key(secret.view(), key, keys());
+Result<void> KeyFiles::store(std::span<const signing::KeyToStore> batch) const {
+    return signing::store_key_batch(batch, keys());
 }
 
 Result<EncryptedKey> KeyFiles::read(const PublicKey& key) const {

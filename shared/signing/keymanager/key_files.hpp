@@ -1,15 +1,15 @@
 // On-disk storage for the registry and for keystores imported through the API, each with a random password. The directory
-// belongs to this instance alone. Calls block on disk I/O and decryption. Usable from any thread, but only one call at a time
-// may access the registry file.
+// belongs to this instance alone. Calls block on disk I/O and decryption. Usable from any thread.
 #pragma once
 
 #include <filesystem>
+#include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "shared/base/result.hpp"
 #include "shared/signing/key_folder.hpp"
+#include "shared/signing/key_storage.hpp"
 #include "shared/signing/keymanager/key_registry.hpp"
 #include "shared/signing/local_door.hpp"
 
@@ -48,17 +48,25 @@ class KeyFiles {
 public:
     explicit KeyFiles(std::filesystem::path folder) : folder_{std::move(folder)} {}
 
-    // The registry is stored twice, and either file suffices. Returns an empty registry for a store that has never been used.
-    // Fails if both files are lost: it is then unknown which keys were deleted, and which fee recipients were set.
+    // Returns an empty registry for a store that has never been used. Fails if the registry is lost: it is then unknown which
+    // keys were deleted, and which fee recipients were set. It also reads book.json of releases up to 0.5.1, and changes
+    // nothing.
     [[nodiscard]] Result<KeyRegistry> load_registry(const std::string& owner) const;
-    // Only the registry's alarm settings. Empty if neither file is usable, which load_registry() reports.
+    // Only the registry's alarm settings. Empty if it is unusable, which load_registry() reports.
     [[nodiscard]] StoredAlarms load_alarms() const;
-    [[nodiscard]] Result<void> save_registry(std::string_view text) const;
-    // Rewrites the registry's files unless both have this content.
-    [[nodiscard]] Result<void> repair_registry(std::string_view text) const;
+    // Whether the database exists, and no book.json is left to migrate.
+    [[nodiscard]] bool is_current() const;
+    // Writes some of KeyRegistry::stored_rows(). kNotFound or kMalformed if the database is lost, so that it needs all of them.
+    [[nodiscard]] Result<void> update_registry(const std::vector<StoredRow>& rows) const;
+    // Writes all rows. It creates a missing or damaged database, and then removes book.json and its copy.
+    [[nodiscard]] Result<void> complete_registry(const std::vector<StoredRow>& rows) const;
+    // Replaces whatever is stored. No instance may be using the store.
+    [[nodiscard]] Result<void> save_registry(const KeyRegistry& registry) const;
 
+    // The number of keys for one call of store(), so that it takes no longer than a few syncs.
+    static constexpr std::size_t kKeysPerWrite = 250;
     // Durable on return.
-    [[nodiscard]] Result<void> store(const signing::Secret& secret, const PublicKey& key) const;
+    [[nodiscard]] Result<void> store(std::span<const signing::KeyToStore> batch) const;
     [[nodiscard]] Result<EncryptedKey> read(const PublicKey& key) const;
     [[nodiscard]] Result<void> remove(const PublicKey& key) const;
     // Loads the local keys that the registry marks as used. Returns kMalformed if one cannot be decrypted.
@@ -76,6 +84,8 @@ public:
 private:
     std::filesystem::path folder_;
 
+    [[nodiscard]] Result<void> create_registry(const std::vector<StoredRow>& rows) const;
+    [[nodiscard]] Result<void> remove_books() const;
     [[nodiscard]] std::filesystem::path keys() const { return folder_ / "keys"; }
 };
 

@@ -15,6 +15,9 @@ namespace holdfast::keymanager {
 
 namespace {
 
+constexpr std::string_view kKeyRowPrefix = "key ";
+constexpr std::string_view kChoiceRowPrefix = "settings ";
+
 struct StateWord {
     KeyState state;
     const char* word;
@@ -147,10 +150,17 @@ Stamp KeyRegistry::stamp_after(const Stamp& replaced, WallTime now) const {
     return {stamp_number_after(replaced, now), owner_};
 }
 
+void KeyRegistry::count_change(Change& change, RowId id, std::string from) {
+    order_.erase(change.number);
+    change = {++changes_, std::move(from)};
+    order_.emplace(changes_, std::move(id));
+}
+
 void KeyRegistry::put(const PublicKey& key, KeyRow row, WallTime now) {
     Entry<KeyRow>& entry = keys_[key];
     row.stamp = stamp_after(entry.row.stamp, now);
-    entry = {std::move(row), {++changes_, {}}};
+    entry.row = std::move(row);
+    count_change(entry.change, {RowKind::kKey, key});
 }
 
 void KeyRegistry::choose(const PublicKey& key, const signing::KeySettings& choice, WallTime now) {
@@ -163,20 +173,21 @@ void KeyRegistry::choose(const PublicKey& key, Setting setting, const signing::K
     copy_setting(setting, choice, entry.row.choice);
     entry.row.stamp = stamp_after(entry.row.stamp, now);
     entry.row.changed.at(static_cast<std::size_t>(setting)) = entry.row.stamp.number;
-    entry.change = {++changes_, {}};
+    count_change(entry.change, {RowKind::kChoice, key});
 }
 
 void KeyRegistry::add_applied_entry(const PublicKey& key, const signing::KeySettings& entry) {
     Entry<KeyRow>& known = keys_.at(key);
     if (!lacks_entry(known.row, entry)) return;
     known.row.applied_entries.push_back(entry);
-    known.change = {++changes_, {}};
+    count_change(known.change, {RowKind::kKey, key});
 }
 
 bool KeyRegistry::merge(const PublicKey& key, const KeyRow& row, const std::string& from) {
     const KeyRow* known = find(key);
     if (known != nullptr && (!row.replaces(*known) || !in_force(SafetyRule::kLaterChangeWins))) return false;
-    const KeyRow replaced = std::exchange(keys_[key], {row, {++changes_, from}}).row;
+    const KeyRow replaced = std::exchange(keys_[key].row, row);
+    count_change(keys_[key].change, {RowKind::kKey, key}, from);
     if (replaced.stamp != row.stamp) return true;
     for (const signing::KeySettings& entry : replaced.applied_entries) add_applied_entry(key, entry);
     return true;
@@ -194,7 +205,8 @@ bool KeyRegistry::merge(const PublicKey& key, const ChoiceRow& row, const std::s
         if (merged == ours || !in_force(SafetyRule::kLaterChangeWins)) return false;
     }
     // The sender lacks a row that combines both sides.
-    choices_[key] = {merged, {++changes_, merged == received ? from : std::string{}}};
+    count_change(choices_[key].change, {RowKind::kChoice, key}, merged == received ? from : std::string{});
+    choices_[key].row = std::move(merged);
     return true;
 }
 
@@ -307,37 +319,22 @@ bool KeyRegistry::has_room_for(const PublicKey& key, const signing::KeySettings&
 KeyRegistry::ChangeSet KeyRegistry::since(std::uint64_t after, const std::string& except, std::size_t max) const {
     ChangeSet change_set;
     change_set.upto = changes_;
-    if (after >= changes_) return change_set;
-    struct Found {
-        std::uint64_t number{0};
-        PublicKey key{};
-        bool is_choice{false};
-    };
-    std::vector<Found> found;
-    const auto look = [&](const auto& rows, bool are_choices) {
-        for (const auto& [key, entry] : rows) {
-            const bool known_there = !except.empty() && entry.change.from == except;
-            if (entry.change.number > after && !known_there) found.push_back({entry.change.number, key, are_choices});
-        }
-    };
-    look(keys_, false);
-    look(choices_, true);
-    std::ranges::sort(found, {}, &Found::number);
     constexpr std::size_t kRowBytes = 2048;
-    std::size_t count = 0;
-    for (std::size_t rows = 0; count < found.size() && rows < max; ++count) {
-        rows += 1 + (found[count].is_choice ? builder_bytes(choices_.at(found[count].key).row.choice) / kRowBytes : 0);
-    }
-    if (found.size() > count) {
-        found.resize(count);
-        change_set.more = true;
-        change_set.upto = found.back().number;
-    }
-    for (const Found& one : found) {
-        if (one.is_choice) {
-            change_set.choices.emplace_back(one.key, choices_.at(one.key).row);
-        } else {
-            change_set.keys.emplace_back(one.key, keys_.at(one.key).row);
+    const auto is_wanted = [&except](const Change& change) { return except.empty() || change.from != except; };
+    std::size_t rows = 0;
+    for (auto next = order_.upper_bound(after); next != order_.end(); ++next) {
+        const auto& [number, id] = *next;
+        if (rows >= max) {
+            change_set.more = true;
+            change_set.upto = number - 1;
+            break;
+        }
+        if (id.kind == RowKind::kKey && is_wanted(keys_.at(id.key).change)) {
+            change_set.keys.emplace_back(id.key, keys_.at(id.key).row);
+            ++rows;
+        } else if (id.kind == RowKind::kChoice && is_wanted(choices_.at(id.key).change)) {
+            change_set.choices.emplace_back(id.key, choices_.at(id.key).row);
+            rows += 1 + builder_bytes(change_set.choices.back().second.choice) / kRowBytes;
         }
     }
     return change_set;
@@ -426,29 +423,88 @@ Result<std::pair<PublicKey, ChoiceRow>> read_choice_row(const Json::Value& objec
     return std::pair{stamped.first, row};
 }
 
+void KeyRegistry::write_head(JsonWriter& text) const {
+    text.count("version", 1);
+    text.array("partners", [&] {
+        for (const std::string& partner : partners_) text.value(partner);
+    });
+    text.object("pairing", [&] { write_pairing(text, pairing_); });
+    if (options_) {
+        text.object("options", [&] { write_settings(text, *options_); });
+        text.object("absent_options", [&] {
+            for (const Setting setting : absent_options_) text.member(to_string(setting), true);
+        });
+        text.object("edits", [&] {
+            for (const auto& [setting, time] : edits_) text.decimal(to_string(setting), time);
+        });
+    }
+    if (alarms_ != StoredAlarms{}) {
+        text.object("alarms", [&] {
+            alarms_.write_values(text);
+            alarms_.write_options(text);
+        });
+    }
+}
+
+std::vector<StoredRow> KeyRegistry::stored_rows(std::uint64_t after) const {
+    std::vector<StoredRow> rows;
+    const auto add = [&rows](std::string name, std::uint64_t change, const auto& write) {
+        JsonWriter text;
+        text.object([&] { write(text); });
+        rows.push_back({std::move(name), change, text.take()});
+    };
+    add(std::string{kHeadRow}, changes_, [this](JsonWriter& text) { write_head(text); });
+    for (auto next = order_.upper_bound(after); next != order_.end(); ++next) {
+        const RowId& id = next->second;
+        if (id.kind == RowKind::kKey) {
+            add(std::string{kKeyRowPrefix} + to_hex(id.key), next->first,
+                [&](JsonWriter& text) { write_row(text, id.key, keys_.at(id.key).row); });
+        } else {
+            add(std::string{kChoiceRowPrefix} + to_hex(id.key), next->first,
+                [&](JsonWriter& text) { write_row(text, id.key, choices_.at(id.key).row); });
+        }
+    }
+    return rows;
+}
+
+Result<void> KeyRegistry::restore_row(const StoredRow& stored) {
+    if (stored.change == 0 || order_.contains(stored.change)) return failure(ErrorCode::kMalformed, "invalid change number");
+    HOLDFAST_TRY(const Json::Value object, parse_object(stored.content));
+    changes_ = stored.change - 1;
+    if (stored.name.starts_with(kKeyRowPrefix)) {
+        HOLDFAST_TRY(const auto row, read_key_row(object));
+        merge(row.first, row.second, {});
+    } else if (stored.name.starts_with(kChoiceRowPrefix)) {
+        HOLDFAST_TRY(const auto row, read_choice_row(object));
+        merge(row.first, row.second, {});
+    } else {
+        return failure(ErrorCode::kMalformed, "unknown kind of row");
+    }
+    return success();
+}
+
+Result<KeyRegistry> KeyRegistry::restore(std::vector<StoredRow> rows, const std::string& owner) {
+    const auto head = std::ranges::find(rows, kHeadRow, &StoredRow::name);
+    if (head == rows.end()) return failure(ErrorCode::kMalformed, "its first row is missing");
+    HOLDFAST_TRY(const Json::Value object, parse_object(head->content));
+    KeyRegistry registry{owner};
+    HOLDFAST_TRY(registry.read_head(object));
+    std::uint64_t latest = head->change;
+    rows.erase(head);
+    for (StoredRow& row : rows) {
+        const Result<void> restored = registry.restore_row(row);
+        if (!restored) return with_context("the row `" + row.name + "`", restored.error());
+        latest = std::max(latest, row.change);
+        row = {};
+    }
+    registry.changes_ = latest;
+    return registry;
+}
+
 std::string KeyRegistry::render() const {
     JsonWriter text;
     text.object([&] {
-        text.count("version", 1);
-        text.array("partners", [&] {
-            for (const std::string& partner : partners_) text.value(partner);
-        });
-        text.object("pairing", [&] { write_pairing(text, pairing_); });
-        if (options_) {
-            text.object("options", [&] { write_settings(text, *options_); });
-            text.object("absent_options", [&] {
-                for (const Setting setting : absent_options_) text.member(to_string(setting), true);
-            });
-            text.object("edits", [&] {
-                for (const auto& [setting, time] : edits_) text.decimal(to_string(setting), time);
-            });
-        }
-        if (alarms_ != StoredAlarms{}) {
-            text.object("alarms", [&] {
-                alarms_.write_values(text);
-                alarms_.write_options(text);
-            });
-        }
+        write_head(text);
         text.array("keys", [&] {
             for (const auto& [key, entry] : keys_) text.object([&, &of = key, &row = entry.row] { write_row(text, of, row); });
         });
@@ -461,6 +517,26 @@ std::string KeyRegistry::render() const {
     return text.take_line();
 }
 
+Result<void> KeyRegistry::read_head(const Json::Value& file) {
+    if (!file["partners"].isArray()) return failure(ErrorCode::kMalformed, "partners: expected a list");
+    for (const Json::Value& partner : file["partners"]) {
+        if (partner.isString()) add_partner(partner.asString());
+    }
+    if (file.isMember("pairing")) {
+        HOLDFAST_TRY(pairing_, read_pairing(file["pairing"]));
+    }
+    if (file.isMember("options")) {
+        HOLDFAST_TRY(options_, read_settings(file["options"]));
+    }
+    for (const Setting setting : kSettings) {
+        const std::string name{to_string(setting)};
+        if (bool_in(file["absent_options"], name.c_str())) absent_options_.insert(setting);
+        if (const std::uint64_t time = number_in(file["edits"], name.c_str())) edits_[setting] = time;
+    }
+    HOLDFAST_TRY(alarms_, StoredAlarms::read(file["alarms"]));
+    return success();
+}
+
 Result<KeyRegistry> KeyRegistry::parse(JsonText text, const std::string& owner) {
     HOLDFAST_TRY(const StoredParts parts, split_stored(text));
     const Json::Value& file = parts.head;
@@ -469,21 +545,7 @@ Result<KeyRegistry> KeyRegistry::parse(JsonText text, const std::string& owner) 
     if (version != 1 || !whole)
         return failure(ErrorCode::kMalformed, "the file was written by an incompatible version of Holdfast");
     KeyRegistry registry{owner};
-    for (const Json::Value& partner : file["partners"]) {
-        if (partner.isString()) registry.add_partner(partner.asString());
-    }
-    if (file.isMember("pairing")) {
-        HOLDFAST_TRY(registry.pairing_, read_pairing(file["pairing"]));
-    }
-    if (file.isMember("options")) {
-        HOLDFAST_TRY(registry.options_, read_settings(file["options"]));
-    }
-    for (const Setting setting : kSettings) {
-        const std::string name{to_string(setting)};
-        if (bool_in(file["absent_options"], name.c_str())) registry.absent_options_.insert(setting);
-        if (const std::uint64_t time = number_in(file["edits"], name.c_str())) registry.edits_[setting] = time;
-    }
-    HOLDFAST_TRY(registry.alarms_, StoredAlarms::read(file["alarms"]));
+    HOLDFAST_TRY(registry.read_head(file));
     // The other instance may not have them yet.
     if (StoredAlarms{}.merge(registry.alarms_)) ++registry.changes_;
     for (const std::string_view stored : parts.keys) {
@@ -497,11 +559,6 @@ Result<KeyRegistry> KeyRegistry::parse(JsonText text, const std::string& owner) 
         registry.merge(row.first, row.second, {});
     }
     return registry;
-}
-
-Result<StoredAlarms> KeyRegistry::parse_alarms(JsonText text) {
-    HOLDFAST_TRY(const StoredParts parts, split_stored(text));
-    return StoredAlarms::read(parts.head["alarms"]);
 }
 
 }  // namespace holdfast::keymanager

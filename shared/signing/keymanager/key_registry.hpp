@@ -89,6 +89,15 @@ struct PairingRecord {
     friend bool operator==(const PairingRecord&, const PairingRecord&) = default;
 };
 
+// A row of registry_database.hpp.
+struct StoredRow {
+    std::string name{};       // kHeadRow, or the kind of row and its subject
+    std::uint64_t change{0};  // see KeyRegistry::changes()
+    std::string content{};    // a JSON object
+};
+// The row with everything that does not belong to one key.
+inline constexpr std::string_view kHeadRow = "head";
+
 class KeyRegistry {
 public:
     // `owner`: the name of this instance.
@@ -137,7 +146,7 @@ public:
     [[nodiscard]] const StoredAlarms& alarms() const { return alarms_; }
     [[nodiscard]] const PairingRecord& pairing() const { return pairing_; }
 
-    // A change counter that starts at 1 and restarts with each run.
+    // The number of the latest change. The first is 1.
     [[nodiscard]] std::uint64_t changes() const { return changes_; }
     struct ChangeSet {
         std::vector<std::pair<PublicKey, KeyRow>> keys{};
@@ -149,11 +158,15 @@ public:
     // builder configuration counts as several rows.
     [[nodiscard]] ChangeSet since(std::uint64_t after, const std::string& except, std::size_t max) const;
 
-    // The file format. parse() returns kMalformed for invalid input.
+    // The head, and the rows that have changed after number `after`.
+    [[nodiscard]] std::vector<StoredRow> stored_rows(std::uint64_t after = 0) const;
+    // kMalformed if a row is invalid, or the head is missing.
+    [[nodiscard]] static Result<KeyRegistry> restore(std::vector<StoredRow> rows, const std::string& owner);
+
+    // One JSON document, as in setup archives and in book.json of releases up to 0.5.1. parse() returns kMalformed for invalid
+    // input.
     [[nodiscard]] std::string render() const;
     [[nodiscard]] static Result<KeyRegistry> parse(JsonText text, const std::string& owner);
-    // Skips the rows, so it is fast with any number of keys.
-    [[nodiscard]] static Result<StoredAlarms> parse_alarms(JsonText text);
 
 private:
     struct Change {
@@ -166,6 +179,12 @@ private:
         Change change{};
     };
 
+    enum class RowKind : std::uint8_t { kKey, kChoice };
+    struct RowId {
+        RowKind kind{};
+        PublicKey key{};
+    };
+
     std::string owner_;
     std::map<PublicKey, Entry<KeyRow>> keys_;
     std::map<PublicKey, Entry<ChoiceRow>> choices_;
@@ -176,7 +195,13 @@ private:
     std::set<Setting> absent_options_;        // built-in defaults in options_
     std::map<Setting, std::uint64_t> edits_;  // as stamp numbers
     std::uint64_t changes_{0};
+    std::map<std::uint64_t, RowId> order_;  // every row, by the number of its latest change
 
+    // Gives a row the next number.
+    void count_change(Change& change, RowId id, std::string from = {});
+    void write_head(JsonWriter& text) const;
+    [[nodiscard]] Result<void> read_head(const Json::Value& file);
+    [[nodiscard]] Result<void> restore_row(const StoredRow& stored);
     [[nodiscard]] Stamp stamp_after(const Stamp& replaced, WallTime now) const;
 };
 

@@ -51,7 +51,7 @@ TEST_F(ManagerTest, Import_SignsOnlyAfterEnrolment_AndAfterARestart) {
 
 TEST_F(ManagerTest, RefusedImport_DoesNotSign_WhenTheWriteIsRepeated) {
     ASSERT_THAT(primary.import({sealed(0)}), ElementsAre("imported"));
-    const std::string registry = directory / "primary/book.json";
+    const std::string registry = directory / "primary/registry.sqlite";
     std::filesystem::remove(registry);
     std::filesystem::create_directory(registry);
     EXPECT_THAT(primary.import({sealed(1)}), ElementsAre("error"));
