@@ -39,7 +39,7 @@ holdfast_module(instance
         program/monitoring_runtime.cpp program/program.cpp program/reading_routes.cpp program/run.cpp
         registry/fee_recipient_watch.cpp registry/live_configuration.cpp registry/peer_exclusions.cpp
         registry/proposer_facts.cpp registry/registry_comparison.cpp registry/settings_follower.cpp registry/source_state.cpp
-        registry/stored_overrides.cpp
+        registry/entry_changes.cpp registry/received_settings.cpp registry/stored_overrides.cpp
         signing/history_check.cpp signing/history_rules.cpp signing/key_watch.cpp signing/managed_keys.cpp
         signing/remote_signers.cpp signing/signer_client.cpp signing/signer_stack.cpp signing/worker_watch.cpp
         # Last, because its using-declarations would hide the local names of other sources.

@@ -12,6 +12,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/text.hpp"
 #include "shared/duties/registry/key_states.hpp"
+#include "shared/duties/registry/received_source.hpp"
 #include "shared/duties/registry/registry_json.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/signing/fee_recipient_file.hpp"
@@ -134,6 +135,21 @@ void add_fee_recipient_file(const std::string& source, const std::string& data_d
     installation.unknown.push_back("the fee recipient in " + duties::shown_source(source) + ": " + address.error().message);
 }
 
+// Returns the option's own source. If the other instance's version applies instead, it adds that, and returns nothing.
+std::string own_or_received(const char* option, const OptionValues& options, Installation& installation) {
+    std::string own = option_text(options, option);
+    if (!own.empty() && !installation.book->has_dropped_copy(option)) return own;
+    const keymanager::SourceRow* row = installation.book->received_source(option);
+    if (row == nullptr) return {};
+    Result<duties::ProposerFile> parsed = duties::parse_received(*row);
+    if (parsed) {
+        duties::apply_received(option, std::move(parsed).value(), installation.registry);
+    } else {
+        installation.unknown.push_back(parsed.error().message);
+    }
+    return {};
+}
+
 void add_signer_keys(const OptionValues& options, Installation& installation) {
     if (!options.contains("remote-signer")) return;
     Problems problems;
@@ -246,8 +262,9 @@ Result<Installation> load_installation(const KeyChoice& choice, const OptionValu
     registry.set_keymanager(*installation.book);
     HOLDFAST_TRY(const duties::ProposerOptions general, proposer_options_in(options));
     registry.set_options(general);
-    HOLDFAST_TRY(add_proposer_settings(option_text(options, "proposer-settings"), data, on_invalid, installation));
-    add_fee_recipient_file(general.fee_recipient_file, data, installation);
+    const std::string proposer_settings = own_or_received(keymanager::kProposerSettingsSource, options, installation);
+    HOLDFAST_TRY(add_proposer_settings(proposer_settings, data, on_invalid, installation));
+    add_fee_recipient_file(own_or_received(keymanager::kFeeRecipientSource, options, installation), data, installation);
     add_signer_keys(options, installation);
 
     // An instance that gets all keys through the API needs no key folder.

@@ -24,6 +24,7 @@
 #include "cli/setup/links/link_reports.hpp"
 #include "cli/setup/links/mapped_address.hpp"
 #include "cli/setup/machine/config_files.hpp"
+#include "cli/setup/machine/first_sources.hpp"
 #include "cli/setup/machine/local_address.hpp"
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/machine/machine_lock.hpp"
@@ -500,13 +501,19 @@ private:
         for (const std::string& origin : read_key_origins(bundle_)) {
             HOLDFAST_TRY(record_key_origin(layout_.settings(), origin));
         }
-        if (const Result<keymanager::PairingKey> key = keymanager::PairingKey::load(bundle_)) {
+        const Result<std::string> sources = read_file((bundle_ / kPackedFirstSources).string(), SIZE_MAX);
+        if (!sources && sources.error().code != ErrorCode::kNotFound) return sources.error();
+        if (const Result<keymanager::PairingKey> key = keymanager::PairingKey::load(bundle_); key || sources) {
             const fs::path store = layout_.data_of(plan_.instance) / keymanager::kStoreFolder;
             HOLDFAST_TRY(make_folder_at(store.parent_path(), Access::kPrivate));
             HOLDFAST_TRY(make_folder_at(store, Access::kPrivate));
             // A store without a registry counts as damaged.
-            HOLDFAST_TRY(keymanager::KeyFiles{store}.save_registry(keymanager::KeyRegistry{plan_.instance}));
-            HOLDFAST_TRY(key.value().save(store));
+            keymanager::KeyRegistry registry{plan_.instance};
+            if (sources) {
+                HOLDFAST_TRY(registry, keymanager::KeyRegistry::parse(sources.value(), plan_.instance));
+            }
+            HOLDFAST_TRY(keymanager::KeyFiles{store}.save_registry(registry));
+            HOLDFAST_TRY(key ? key.value().save(store) : success());
         }
         warn_of_stored_changes(layout_, plan_.instance);
         if (fs::exists(bundle_ / "history.json", error)) {
@@ -518,8 +525,9 @@ private:
         for (const char* option : {"proposer-settings", "fee-recipient-file"}) {
             const std::string file = option_text(instance.more, option);
             if (file.empty() || duties::is_url(file)) continue;
-            print_format("`%s` on this machine refers to the copy %s; keep it in sync with the original\n", option,
-                         file.c_str());
+            print_format(
+                "`%s` on this machine refers to the copy %s. It applies until the other instance follows a later version\n",
+                option, file.c_str());
         }
         HOLDFAST_TRY(install_replacement_state(layout_, bundle_, plan_.instance, instance.more));
         instance.fee_recipient = plan_.fee_recipient;

@@ -280,8 +280,9 @@ int run_setup_pair(const Words& words) {
     if (!differences.value().empty()) return complain(kPairProgram, differences.value());
     if (!inputs.value().fee_recipient_file.empty()) {
         print_format(
-            "Warning: each instance follows its own copy of %s in /etc/holdfast/files. Update both after each change, or "
-            "set `fee-recipient-file` to one URL\n",
+            "Warning: the pair gets a copy of %s. To follow the original, set `fee-recipient-file` to it at the instance on "
+            "its "
+            "machine, or to its URL; the other instance gets each change\n",
             inputs.value().fee_recipient_file.c_str());
     }
     bool changed = true;

@@ -116,9 +116,9 @@ Result<LocalApi::SettingsChange> LocalApi::parse_change(const Json::Value& objec
         change.settings.push_back(setting);
     }
     change.all = bool_in(object, "all");
-    if (change.all && change.values.fee_recipient && !registry_.fee_recipient_files().empty()) {
+    if (change.all && change.values.fee_recipient && !registry_.followed_address_file().empty()) {
         return failure(ErrorCode::kRefused, "nothing was changed: validators follow the fee recipient file " +
-                                                *registry_.fee_recipient_files().begin() +
+                                                registry_.followed_address_file() +
                                                 ", and Rocket Pool penalizes blocks that pay another address. Name the other "
                                                 "validators' keys instead of `all`");
     }
@@ -174,7 +174,7 @@ void LocalApi::check_effect(const SettingsChange& change, Report& report) const 
         report.notes.emplace_back("this gas limit applies only after `holdfast set --gas-limit-source configured`");
         report.effective = false;
     }
-    if (!is_default && change.values.fee_recipient && !registry_.fee_recipient_files().empty()) {
+    if (!is_default && change.values.fee_recipient && !registry_.followed_address_file().empty()) {
         report.notes.emplace_back(
             "these validators no longer follow a fee recipient file; Rocket Pool penalizes that, except for megapool "
             "validators that pay their megapool");

@@ -83,6 +83,7 @@ bool Manager::apply_edited_options(bool synchronized) {
 }
 
 Result<signing::LoadedKeys> Manager::begin(bool read_only) {
+    read_only_ = read_only;
     HOLDFAST_TRY(key_registry_, files_.load_registry(deps_.instance));
     const std::uint64_t loaded = key_registry_.changes();
     key_registry_.record_options(deps_.options, deps_.option_dates);
@@ -682,6 +683,15 @@ Task<Result<bool>> Manager::set_alarms(AlarmChange change, std::string caller) {
     if (!saved)
         co_return with_context("the change applies, but a restart would undo it; repeat it after fixing this", saved.error());
     co_return changed;
+}
+
+void Manager::follow_source(const std::string& option, const SourceVersion* version) {
+    // A temporary standby follows the primary's files, and would leave its rows behind.
+    const bool paired = has_partner() && deps_.instance != healthcheck::kTemporaryStandby;
+    if (!key_registry_.follow(option, version, paired, deps_.clock.now())) return;
+    if (!read_only_) writer_.store();
+    if (hooks_.on_sources) hooks_.on_sources();
+    changed_.notify_all();
 }
 
 Task<Result<void>> Manager::set_pairing(PairingRecord pairing) {

@@ -70,6 +70,8 @@ struct ManagerHooks {
     std::function<signing::KeySettings(const PublicKey&)> effective{};
     // The files and URLs that this instance follows. May be empty.
     std::function<FollowedSources()> followed{};
+    // Called when a row of a shared source has changed, or the first partner is known. May be empty.
+    std::function<void()> on_sources{};
 };
 
 struct ManagerDependencies {
@@ -121,6 +123,8 @@ public:
                                     std::string caller);
     // Stores alarm settings. They are on disk when this returns. Returns whether a stored value has changed.
     Task<Result<bool>> set_alarms(AlarmChange change, std::string caller = {});
+    // See KeyRegistry::follow(). The write is not awaited.
+    void follow_source(const std::string& option, const SourceVersion* version);
     // Each sync message carries the sender's latest value.
     void share_fees(instance::AnnouncedFees fees) { own_fees_ = std::move(fees); }
     [[nodiscard]] const std::optional<instance::AnnouncedFees>& fees_of_partner() const { return partner_fees_; }
@@ -202,6 +206,7 @@ private:
     std::vector<PublicKey> unlisted_;
     TaskMutex changing_;  // serialises requests that change keys
     TaskMutex saving_;
+    bool read_only_{false};
     bool unsaved_{false};
     bool waits_{false};  // in wait_for_changes()
     mutable std::optional<SteadyTime> unconfirmed_since_;
@@ -250,6 +255,7 @@ private:
 
     // The steps of reading a sync message. Those that merge rows return whether any has changed.
     void drop_known_keys(SyncMessage& update) const;
+    bool merge_sources(const SyncMessage& update);
     // Merges either the key rows that come with a new keystore, or the others.
     bool merge_keys(const SyncMessage& update, bool with_keystore);
     // Settings and deletions take effect even if the disk fails.

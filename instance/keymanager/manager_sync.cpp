@@ -30,6 +30,7 @@ struct Manager::SyncMessage {
     std::uint64_t known{0};
     std::vector<std::pair<PublicKey, KeyRow>> keys;
     std::vector<std::pair<PublicKey, ChoiceRow>> choices;
+    std::vector<SourceRow> sources;
     std::map<PublicKey, DecryptedKey> opened;  // the local keys among `keys` that are in use
     StoredAlarms alarms;                       // all of them, in every message
     std::optional<instance::AnnouncedFees> fees;
@@ -75,6 +76,7 @@ Task<Result<std::string>> Manager::write_sync_message(std::string to) {
         text.array("settings", [&] {
             for (const auto& row : part.choices) text.object([&] { write_row(text, row.first, row.second); });
         });
+        text.list("sources", part.sources, [&](const SourceRow& row) { text.object([&] { write_row(text, row); }); });
         text.object("alarms", [&] { key_registry_.alarms().write_values(text); });
         if (hooks_.followed) write_followed_sources(text, "followed", hooks_.followed());
         if (!own_fees_) return;
@@ -87,7 +89,8 @@ Task<Result<std::string>> Manager::write_sync_message(std::string to) {
     co_return text.take_line();
 }
 
-// Alarm settings count as changes. The followed sources are left out: only a replacement needs them, so they can wait.
+// Alarm settings count as changes. The locations of the followed sources are left out: only a replacement needs them, so they
+// can wait.
 std::string Manager::sync_tag() const {
     if (!is_synchronized()) return {};
     std::string state = deps_.run + ' ' + std::to_string(key_registry_.changes());
@@ -125,6 +128,9 @@ std::unique_ptr<Result<Manager::SyncMessage>> Manager::parse_sync_message(const 
         for (const Json::Value& one : object["settings"]) {
             HOLDFAST_TRY(auto row, read_choice_row(one));
             update.choices.push_back(std::move(row));
+        }
+        for (const Json::Value& one : items(object["sources"])) {
+            HOLDFAST_TRY(update.sources.emplace_back(), read_source_row(one));
         }
         // Messages have no version, but from 0.5.0 on they always have this field.
         if (!object.isMember("alarms"))
@@ -238,6 +244,15 @@ bool Manager::merge_keys(const SyncMessage& update, bool with_keystore) {
     return true;
 }
 
+bool Manager::merge_sources(const SyncMessage& update) {
+    bool merged = false;
+    for (const SourceRow& row : update.sources) merged = key_registry_.merge(row, update.from) || merged;
+    if (!merged) return false;
+    unsaved_ = true;
+    if (hooks_.on_sources) hooks_.on_sources();
+    return true;
+}
+
 bool Manager::merge_without_files(const SyncMessage& update, bool synchronized) {
     const bool keys = merge_keys(update, false);
     std::vector<PublicKey> chosen;
@@ -325,10 +340,12 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
     const bool synchronized = update->known_run == deps_.run && !restarted && !update->more;
     drop_known_keys(*update);
     // A row takes effect when it is merged, because a repeated message changes nothing. It is confirmed once it is saved.
-    const bool merged = merge_without_files(*update, synchronized);
+    const bool has_sources = merge_sources(*update);
+    const bool merged = merge_without_files(*update, synchronized) || has_sources;
     co_await remove_keystores(update);
     const Result<bool> added = co_await add_keystores(update);
     const bool is_new = added && key_registry_.add_partner(update->from);
+    if (is_new && hooks_.on_sources) hooks_.on_sources();
     if (is_new || unsaved_) {
         const Result<void> saved = co_await save();
         HOLDFAST_CO_TRY(saved);

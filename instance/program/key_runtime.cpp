@@ -15,6 +15,7 @@ KeyRuntime::KeyRuntime(Context& context)
       fee_watch_{{context.clock, context.files, context.settings, context.registry, alarms_, context.notifications}},
       signer_metrics_{context.metrics},
       follower_{context.executor, context.clock, context.files, context.settings, context.registry},
+      received_{context.clock, context.registry, follower_, [this] { configuration_.on_sources_changed(); }},
       comparison_{context.clock, *context.cluster_http, context.settings.primary_url, context.registry},
       exclusions_{context.clock,    *context.cluster_http, context.files,
                   context.settings, context.registry,      [this] { configuration_.on_sources_changed(); }},
@@ -43,13 +44,18 @@ SignerStackDependencies KeyRuntime::signer_dependencies() {
                     configuration_.on_settings();
                     alarms_.update(signer_.managed()->stored_alarms());
                 },
-            .on_key_settings = [this] { configuration_.on_key_settings(); }};
+            .on_key_settings = [this] { configuration_.on_key_settings(); },
+            .on_sources = [this] { received_.wake(); }};
 }
 
 Task<Result<void>> KeyRuntime::load(Extension& extension) {
     extension_ = &extension;
-    const Result<void> followed = co_await follower_.load();
+    const Result<void> opened = co_await signer_.load_managed();
+    HOLDFAST_CO_TRY(opened);
+    keymanager::Manager* const manager = signer_.managed() == nullptr ? nullptr : &signer_.managed()->manager();
+    const Result<void> followed = co_await follower_.load(manager);
     HOLDFAST_CO_TRY(followed);
+    co_await received_.load(manager);
     HOLDFAST_CO_TRY(exclusions_.load());
     const Result<void> loaded = co_await signer_.load(extension, decrypting_.get_token());
     HOLDFAST_CO_TRY(loaded);
@@ -68,6 +74,7 @@ void KeyRuntime::follow() {
     context_.background.spawn("excluded keys", exclusions_.run());
     context_.background.spawn("fee recipients", fee_watch_.run(signer_.managed()));
     context_.background.spawn("changed settings", configuration_.run(context_.clock));
+    context_.background.spawn("received settings", received_.run());
     context_.background.spawn("expected keys", watch_.run());
     auto on_change = [this] {
         apply_key_list();

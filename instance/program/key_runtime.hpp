@@ -9,6 +9,7 @@
 #include "instance/program/extension.hpp"
 #include "instance/registry/fee_recipient_watch.hpp"
 #include "instance/registry/live_configuration.hpp"
+#include "instance/registry/received_settings.hpp"
 #include "instance/registry/settings_follower.hpp"
 #include "instance/signing/key_watch.hpp"
 #include "instance/signing/worker_watch.hpp"
@@ -48,6 +49,7 @@ private:
     FeeRecipientWatch fee_watch_;
     SignerMetrics signer_metrics_;
     SettingsFollower follower_;
+    ReceivedSettings received_;
     RegistryComparison comparison_;
     PeerExclusions exclusions_;
     duties::KeyStates states_;

@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "instance/keymanager/change_log.hpp"
+#include "instance/registry/entry_changes.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/duties/registry/settings_source.hpp"
-#include "shared/ethereum/hash.hpp"
 #include "shared/health/problems.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/fee_recipient_file.hpp"
@@ -51,23 +51,19 @@ Result<duties::ProposerFile> parse_source(const std::string& text, const std::st
     return duties::parse_followed_settings(text, name, replaces_settings);
 }
 
-std::vector<duties::RegistryEntry> entries_of(const duties::ValidatorRegistry& registry) {
-    std::vector<duties::RegistryEntry> entries;
-    for (const PublicKey& key : registry.keys()) entries.push_back(registry.find(key));
-    return entries;
-}
-
-// `before`: from entries_of().
-void log_changed_entries(const std::string& caller, const std::vector<duties::RegistryEntry>& before,
-                         const duties::ValidatorRegistry& registry) {
-    keymanager::ChangeLog log{caller};
-    for (const duties::RegistryEntry& entry : before) {
-        const PublicKey key = entry.key.value_or(PublicKey{});
-        const duties::RegistryEntry after = registry.find(key);
-        log.add(key, entry.settings, after.settings);
-        log.add(key, "state", to_string(entry.status), to_string(after.status));
-    }
-    log.write();
+// `holdfast setup` writes its copies as /etc/holdfast/files/OPTION-1, with the original's extension, and ca.pem at the same
+// time.
+void date_source_file(const std::filesystem::path& file, const std::string& option, keymanager::SourceVersion& version) {
+    constexpr Duration kSetupTime = std::chrono::hours{1};
+    std::error_code error;
+    const auto modified = std::filesystem::last_write_time(file, error);
+    if (!error)
+        version.date =
+            std::min<WallTime>(version.date, std::chrono::time_point_cast<Duration>(std::chrono::file_clock::to_sys(modified)));
+    version.is_setup_copy = file.parent_path().native().ends_with("/etc/holdfast/files") && file.stem() == option + "-1";
+    if (!version.is_setup_copy || error) return;
+    const auto installed = std::filesystem::last_write_time(file.parent_path().parent_path() / "ca.pem", error);
+    version.edited_after_setup = !error && modified > installed + kSetupTime;
 }
 
 void log_changed_list(const std::string& file, const std::vector<PublicKey>& before, const std::vector<PublicKey>& after) {
@@ -87,6 +83,9 @@ void SettingsFollower::add_sources() {
         const auto same = [&](const Source& one) { return one.location == location && one.content == content; };
         if (location.empty() || std::ranges::any_of(sources_, same)) return;
         sources_.push_back({{location}, content});
+        if (content == Content::kSettings) sources_.back().option = keymanager::kProposerSettingsSource;
+        if (content == Content::kFeeRecipient && location == settings_.fee_recipient_file)
+            sources_.back().option = keymanager::kFeeRecipientSource;
         if (http_ || !duties::is_url(location)) return;
         net::HttpClientOptions options;
         options.connect_timeout = kFetchConnectTimeout;
@@ -127,7 +126,8 @@ Task<void> wait_for_next_period(Clock& clock, Duration period) {
     co_await sleep_for(clock, period - std::chrono::duration_cast<Duration>(clock.now().time_since_epoch()) % period);
 }
 
-Task<Result<SettingsFollower::Version>> SettingsFollower::read(std::string location) {
+Task<Result<SettingsFollower::Version>> SettingsFollower::read(const Source& source, bool last_valid) {
+    std::string location = last_valid ? duties::last_good_path(settings_.data_dir, source.location) : source.location;
     std::optional<std::string> body;
     if (duties::is_url(location)) {
         net::HttpRequest request;
@@ -140,10 +140,13 @@ Task<Result<SettingsFollower::Version>> SettingsFollower::read(std::string locat
         }
         body = std::move(response.value().body);
     }
-    auto work = [location = std::move(location), body = std::move(body)]() mutable -> Result<Version> {
+    auto work = [location = std::move(location), body = std::move(body), original = source.location, option = source.option,
+                 now = clock_.now()]() mutable -> Result<Version> {
         HOLDFAST_TRY(std::string text, body ? holdfast::text_in(std::move(*body)) : read_source_file(location));
-        const Root digest = ethereum::sha256(octets_of(text));
-        return Version{std::make_shared<const std::string>(std::move(text)), digest};
+        Version version = keymanager::make_source_version(std::move(text), now);
+        version.is_current = location == original;
+        if (!duties::is_url(original)) date_source_file(original, option, version);
+        return version;
     };
     co_return co_await reader_.run(std::move(work));
 }
@@ -175,14 +178,21 @@ Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
     if (!parsed) co_return parsed.error();
     const std::string name = duties::shown_source(source.location);
     for (const std::string& warning : parsed.value().warnings) log_warn("Proposer settings: {}", warning);
+    const std::string problem = builders_problem(settings_, parsed.value().builders.size());
+    if (!problem.empty()) co_return failure(ErrorCode::kInvalidArgument, problem);
+    share(source, version);
+    if (is_dropped(source)) {
+        // The options have already loaded it.
+        if (!has_one_address) registry_.drop_proposer_file();
+        source.applied = version.digest;
+        co_return success();
+    }
     const std::vector<PublicKey> keys = registry_.keys();
     const duties::FeeRecipients before = fee_recipients_of(registry_, keys);
     const std::vector<duties::RegistryEntry> entries = entries_of(registry_);
     if (has_one_address) {
         registry_.set_file_address(source.location, parsed.value().defaults.fee_recipient.value_or(Address{}));
     } else {
-        const std::string problem = builders_problem(settings_, parsed.value().builders.size());
-        if (!problem.empty()) co_return failure(ErrorCode::kInvalidArgument, problem);
         source.has_settings = duties::has_settings(parsed.value());
         registry_.set_proposer_file(std::move(parsed).value());
     }
@@ -195,6 +205,30 @@ Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
     co_return success();
 }
 
+void SettingsFollower::share(Source& source, const Version& version) {
+    if (manager_ == nullptr || source.option.empty()) return;
+    source.version = version;
+    manager_->follow_source(source.option, &version);
+}
+
+bool SettingsFollower::is_dropped(const Source& source) const {
+    return manager_ != nullptr && manager_->key_registry().has_dropped_copy(source.option);
+}
+
+void SettingsFollower::share_sources() {
+    if (manager_ == nullptr) return;
+    if (settings_.proposer_settings.empty()) manager_->follow_source(keymanager::kProposerSettingsSource, nullptr);
+    if (settings_.fee_recipient_file.empty()) manager_->follow_source(keymanager::kFeeRecipientSource, nullptr);
+    for (Source& source : sources_) {
+        if (!source.version) continue;
+        manager_->follow_source(source.option, &*source.version);
+        const bool dropped = is_dropped(source);
+        if (std::exchange(source.dropped, dropped) || !dropped) continue;
+        log_info("The other instance follows the original of {}, so this copy is not used; you can remove the option {}",
+                 source.location, source.option);
+    }
+}
+
 void SettingsFollower::keep_copy(Source& source, const Version& version) {
     if (settings_.data_dir.empty() || settings_.check || source.kept == version.digest) return;
     StateFile{files_, duties::last_good_path(settings_.data_dir, source.location)}.store(
@@ -203,13 +237,13 @@ void SettingsFollower::keep_copy(Source& source, const Version& version) {
 }
 
 Task<Result<void>> SettingsFollower::update(Source& source) {
-    const Result<Version> version = co_await read(source.location);
+    const Result<Version> version = co_await read(source, false);
     if (!version) co_return version.error();
     if (version.value().digest != source.applied) {
         const bool is_file = !duties::is_url(source.location);
         if (is_file && source.applied) {
             co_await sleep_for(clock_, kFileSettleTime);
-            const Result<Version> again = co_await read(source.location);
+            const Result<Version> again = co_await read(source, false);
             if (!again) co_return again.error();
             if (again.value().digest != version.value().digest) co_return success();
         }
@@ -217,6 +251,7 @@ Task<Result<void>> SettingsFollower::update(Source& source) {
         HOLDFAST_CO_TRY(applied);
     }
     keep_copy(source, version.value());
+    if (source.version && !source.version->is_current) share(source, version.value());
     co_return success();
 }
 
@@ -225,8 +260,7 @@ Task<Result<void>> SettingsFollower::load_source(Source& source) {
     for (;;) {
         const Result<void> updated = co_await update(source);
         if (!source.applied && !settings_.data_dir.empty() && in_force(SafetyRule::kLastValidSettingsApply)) {
-            std::string path = duties::last_good_path(settings_.data_dir, source.location);
-            const Result<Version> copy = co_await read(std::move(path));
+            const Result<Version> copy = co_await read(source, true);
             if (copy) {
                 const Result<void> applied = co_await apply(source, copy.value());
                 if (applied) source.kept = source.applied;
@@ -248,7 +282,8 @@ Task<Result<void>> SettingsFollower::load_source(Source& source) {
     }
 }
 
-Task<Result<void>> SettingsFollower::load() {
+Task<Result<void>> SettingsFollower::load(keymanager::Manager* manager) {
+    manager_ = manager;
     if (!settings_.data_dir.empty()) {
         auto work = [path = settings_.data_dir + "/" + OverriddenEdits::kFileName] { return read_file(path, SIZE_MAX); };
         const Result<std::string> accepted = co_await reader_.run(std::move(work));
@@ -312,7 +347,10 @@ void SettingsFollower::report_unknown_keys() const {
 
 std::vector<validator::HealthCheck> SettingsFollower::checks() const {
     std::vector<const SourceState*> followed = other_sources_;
-    for (const Source& source : sources_) followed.push_back(&source);
+    std::erase_if(followed, [](const SourceState* source) { return source->location.empty(); });
+    for (const Source& source : sources_) {
+        if (!is_dropped(source)) followed.push_back(&source);
+    }
     const std::string& of_folder = registry_.folder_problem();
     if (!of_folder.empty()) return {{health::Check::kProposerSettings, false, of_folder}};
     std::string names;

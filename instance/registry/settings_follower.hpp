@@ -13,6 +13,7 @@
 
 #include "instance/config/overridden_edits.hpp"
 #include "instance/config/settings.hpp"
+#include "instance/keymanager/manager.hpp"
 #include "instance/registry/source_state.hpp"
 #include "shared/base/state_files.hpp"
 #include "shared/duties/registry/settings_source.hpp"
@@ -33,11 +34,15 @@ public:
                      duties::ValidatorRegistry& registry)
         : executor_{std::move(executor)}, clock_{clock}, files_{files}, settings_{settings}, registry_{registry} {}
 
-    // Includes a source that another object follows in checks(). It must outlive every later call.
+    // Includes a source that another object follows in checks(). It must outlive every later call, and is left out
+    // while its location is empty.
     void report_on(const SourceState& source) { other_sources_.push_back(&source); }
     // Before the keys are loaded: reads the sources that the options name, or else their copies in the data directory. Fails if
     // a source has neither, because blocks would pay the wrong address.
-    Task<Result<void>> load();
+    // `manager` publishes the sources for the other instance. It may be null, and must outlive every later call.
+    Task<Result<void>> load(keymanager::Manager* manager);
+    // After load(), and whenever the manager reports a change of the shared sources.
+    void share_sources();
     // After the keys are loaded: reads all sources once per slot. Ends by cancellation, or when there is nothing to follow.
     Task<void> run(std::function<void()> on_change);
     // All keys of --remote-signer-keys, if one of its files has been applied since the last call.
@@ -47,16 +52,16 @@ public:
 
 private:
     enum class Content : std::uint8_t { kSettings, kFeeRecipient, kKeys };
+    using Version = keymanager::SourceVersion;
     struct Source : SourceState {
         Content content{};
-        std::optional<Root> applied{};  // digest of the content in use
-        std::optional<Root> kept{};     // of the copy in the data directory
-        bool has_settings{false};       // the content in use
-        std::vector<PublicKey> keys{};  // likewise
-    };
-    struct Version {
-        std::shared_ptr<const std::string> text;
-        Root digest;
+        std::optional<Root> applied{};     // digest of the content in use
+        std::optional<Root> kept{};        // of the copy in the data directory
+        bool has_settings{false};          // the content in use
+        std::vector<PublicKey> keys{};     // likewise
+        std::string option{};              // one of keymanager::kSharedOptions; empty for other sources
+        std::optional<Version> version{};  // the latest valid one, if it is shared
+        bool dropped{false};               // as last logged
     };
 
     Executor executor_;
@@ -64,6 +69,7 @@ private:
     StateFiles& files_;
     const Settings& settings_;
     duties::ValidatorRegistry& registry_;
+    keymanager::Manager* manager_{nullptr};
     std::vector<Source> sources_;
     std::vector<const SourceState*> other_sources_;
     FileThread reader_{executor_, clock_};
@@ -72,7 +78,10 @@ private:
     bool key_list_changed_{false};
 
     void add_sources();
-    Task<Result<Version>> read(std::string location);
+    // `last_valid`: its copy in the data directory.
+    Task<Result<Version>> read(const Source& source, bool last_valid);
+    void share(Source& source, const Version& version);
+    [[nodiscard]] bool is_dropped(const Source& source) const;
     Task<Result<void>> apply(Source& source, Version version);
     Task<Result<void>> apply_key_list(Source& source, Version version);
     void keep_copy(Source& source, const Version& version);

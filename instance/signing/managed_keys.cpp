@@ -131,6 +131,7 @@ keymanager::ManagerHooks ManagedKeys::manager_hooks() {
         for (const PublicKey& key : keys) registry_.update_key(key);
         hooks_.on_key_settings();
     };
+    hooks.on_sources = hooks_.on_sources;
     hooks.effective = [this](const PublicKey& key) {
         return (key == keymanager::kDefaultsKey ? registry_.find_unnamed({}) : registry_.find(key)).settings;
     };

@@ -38,6 +38,7 @@ struct ManagedKeysHooks {
     std::function<void()> on_keys;
     std::function<void()> on_settings;
     std::function<void()> on_key_settings;  // instead of on_settings, if no default has changed
+    std::function<void()> on_sources;       // see keymanager::ManagerHooks
     SignerHooks signers;
 };
 
@@ -72,6 +73,7 @@ public:
     // Adds the check "keymanager" if the API is in use.
     void add_check(std::vector<validator::HealthCheck>& checks) const;
 
+    [[nodiscard]] keymanager::Manager& manager() { return manager_; }
     // See keymanager::Manager.
     [[nodiscard]] const keymanager::StoredAlarms& stored_alarms() const { return manager_.key_registry().alarms(); }
     void share_fees(AnnouncedFees fees) { manager_.share_fees(std::move(fees)); }

@@ -34,7 +34,7 @@ public:
         return all;
     }
     [[nodiscard]] std::size_t key_count() const override {
-        const bool all = registry_.disabled_keys().empty() && registry_.peer_exclusions() == duties::ExcludedKeys{};
+        const bool all = registry_.disabled_keys().empty() && !registry_.has_peer_exclusions();
         return all ? GuardedSigner::key_count() : keys().size();
     }
 
@@ -47,8 +47,6 @@ private:
 Task<Result<void>> SignerStack::load(SignerLayers& layers, std::stop_token stop) {
     layers_ = &layers;
     const Settings& settings = deps_.settings;
-    const Result<void> managed = co_await load_managed();
-    HOLDFAST_CO_TRY(managed);
     Result<signing::LoadedKeys> loaded = co_await load_keystores(std::move(stop));
     if (!loaded) co_return loaded.error();
     SignerPointer remote;
@@ -145,6 +143,7 @@ Task<Result<void>> SignerStack::load_managed() {
     hooks.on_keys = deps_.on_keys;
     hooks.on_settings = deps_.on_settings;
     hooks.on_key_settings = deps_.on_key_settings;
+    hooks.on_sources = deps_.on_sources;
     hooks.signers = signer_hooks();
     managed_ =
         std::make_unique<ManagedKeys>(deps_.executor, deps_.clock, deps_.settings, deps_.registry, deps_.cluster_http,

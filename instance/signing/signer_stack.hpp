@@ -45,12 +45,15 @@ struct SignerStackDependencies {
     std::function<void()> on_keys;
     std::function<void()> on_settings;
     std::function<void()> on_key_settings;
+    std::function<void()> on_sources;
 };
 
 class SignerStack {
 public:
     explicit SignerStack(SignerStackDependencies deps) : deps_{std::move(deps)} {}
 
+    // Opens the Keymanager store. Call it first.
+    Task<Result<void>> load_managed();
     // `layers` must outlive every later call. `stop` ends the decryption, which a cancellation does not reach.
     Task<Result<void>> load(SignerLayers& layers, std::stop_token stop);
     // Null without a data directory.
@@ -89,7 +92,6 @@ private:
     signing::RemoteSignerPool* remote_{nullptr};  // among the backends; null without --remote-signer
 
     [[nodiscard]] SignerHooks signer_hooks();
-    Task<Result<void>> load_managed();
     Task<Result<signing::LoadedKeys>> load_keystores(std::stop_token stop);
     Task<Result<std::unique_ptr<signing::SigningDoor>>> connect_signers(std::vector<PublicKey> local);
     [[nodiscard]] std::unique_ptr<signing::SigningDoor> join_backends(signing::LoadedKeys loaded,

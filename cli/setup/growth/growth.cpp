@@ -23,6 +23,7 @@
 #include "cli/setup/links/mapped_address.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/machine/derived_options.hpp"
+#include "cli/setup/machine/first_sources.hpp"
 #include "cli/setup/machine/interrupts.hpp"
 #include "cli/setup/machine/local_address.hpp"
 #include "cli/setup/machine/machine_files.hpp"
@@ -106,7 +107,7 @@ Result<signing::KeystoreLoad> open_folder_keys(const OptionValues& primary) {
             return key.origin == keymanager::kStoreOrigin || installation.entry_of(key).status == duties::KeyStatus::kDeleted;
         });
     }
-    // The other instance follows proposer-settings itself.
+    // The other instance gets proposer-settings through key sync.
     found.disabled.erase(found.disabled.begin(),
                          found.disabled.begin() + static_cast<std::ptrdiff_t>(installation.disabled_by_proposer_settings));
     HOLDFAST_TRY(signing::KeystoreLoad keys, open_with_disabled(found));
@@ -214,6 +215,11 @@ Result<std::vector<SetupBundle>> Growth::pack(const GrowthPlan& plan, const std:
             bundle.plan.fee_recipient = option_text(primary, "fee-recipient");
             bundle.options = options_for_secondary(with_stored_alarms(primary));
             bundle.options.erase("fee-recipient");
+            keymanager::KeyRegistry sources{kSecondInstance};
+            for (const char* option : keymanager::kSharedOptions) {
+                if (add_first_source(primary, "primary", option, sources)) bundle.options.erase(option);
+            }
+            if (sources.changes() > 0) bundle.more_files.emplace(kPackedFirstSources, sources.render());
             bundle.keys = &keys;
             if (pairing_key) bundle.pairing_key = &pairing_key.value();
             bundle.first_cluster = middle;

@@ -119,12 +119,7 @@ std::vector<std::string> notes_on_followed(const OptionValues& options) {
         if (duties::is_url(source)) {
             note.append("the secondary's machine must reach ").append(duties::shown_source(source)).append(" too");
         } else {
-            note.append("the secondary gets a copy of ")
-                .append(source)
-                .append(
-                    " in /etc/holdfast/files, and follows that copy. "
-                    "Update it after each change, or give both instances one URL; otherwise blocks pay the old address after a "
-                    "takeover");
+            note.append("the primary passes each change of ").append(source).append(" on to the secondary");
         }
         notes.push_back(std::move(note));
     }

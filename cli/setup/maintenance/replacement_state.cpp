@@ -9,6 +9,7 @@
 #include "cli/pair/instance_client.hpp"
 #include "cli/setup/inputs/rocket_pool.hpp"
 #include "cli/setup/machine/config_files.hpp"
+#include "cli/setup/machine/first_sources.hpp"
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/maintenance/machine_address.hpp"
 #include "cli/setup/one_machine.hpp"
@@ -53,16 +54,16 @@ bool is_readable_source(const std::string& source) {
 }
 
 // The rows keep their stamps, so every later change supersedes them. Added keys come only with their keystores.
-Result<std::string> render_stored_settings(const fs::path& store, const std::string& instance) {
-    HOLDFAST_TRY(const keymanager::KeyRegistry stored, keymanager::KeyFiles{store}.load_registry(""));
+keymanager::KeyRegistry copy_stored_settings(const keymanager::KeyRegistry& stored, const std::string& instance) {
     keymanager::KeyRegistry registry{instance};
     const keymanager::KeyRegistry::ChangeSet rows = stored.since(0, {}, SIZE_MAX);
     for (const auto& [key, row] : rows.keys) {
         if (row.state == keymanager::KeyState::kGone) registry.merge(key, row, {});
     }
     for (const auto& [key, row] : rows.choices) registry.merge(key, row, {});
+    for (const keymanager::SourceRow& row : rows.sources) registry.merge(row, {});
     registry.merge(stored.alarms());
-    return registry.render();
+    return registry;
 }
 
 std::string source_in(const keymanager::FollowedSources& sources, const std::string& option) {
@@ -70,8 +71,9 @@ std::string source_in(const keymanager::FollowedSources& sources, const std::str
     return found == sources.end() ? "" : found->second;
 }
 
-// Returns the notes.
-std::string add_followed_sources(const LocalInstance& survivor, const fs::path& store, SetupBundle& bundle) {
+// Returns the notes. `packed`: the new instance's registry.
+std::string add_followed_sources(const LocalInstance& survivor, const fs::path& store, keymanager::KeyRegistry& packed,
+                                 SetupBundle& bundle) {
     const std::string& name = bundle.plan.instance;
     const std::optional<keymanager::PairSources> known = keymanager::load_pair_sources(store, name);
     const keymanager::PairSources last = known.value_or(keymanager::PairSources{});
@@ -83,15 +85,24 @@ std::string add_followed_sources(const LocalInstance& survivor, const fs::path& 
         const std::string ours = option_text(survivor.options, option);
         const std::string in_use =
             is_readable_source(ours) ? ours : duties::last_good_path(option_text(survivor.options, "data-dir"), ours);
-        const Result<std::string> content = read_file(in_use, duties::kSettingsSourceBytesMax);
+        const keymanager::SourceRow* published = packed.find_source(option, name);
+        const bool has_published = published != nullptr && published->state == keymanager::SourceRow::State::kFollowed;
+        const Result<std::string> content =
+            has_published ? Result<std::string>{*published->text} : read_file(in_use, duties::kSettingsSourceBytesMax);
         // An edit of the survivor's option since their last contact is the later instruction.
         const std::string lost = source_in(own, option) == source_in(last.own, option) ? source_in(last.partner, option) : "";
-        if (!lost.empty() && !is_copy_by_setup(lost)) {
+        if (!lost.empty() && (has_published || !is_copy_by_setup(lost))) {
             followed.emplace(option, OptionValue::text(lost));
             bundle.options.erase(option);
             if (content) bundle.more_files.emplace(packed_content_name(option), content.value());
             notes.append("The new ").append(name).append(" follows ").append(duties::shown_source(lost));
             notes.append(" as `").append(option).append("`, like the old one.\n");
+        } else if (add_first_source(survivor.options, survivor.part, option, packed)) {
+            bundle.options.erase(option);
+            if (known) continue;
+            notes.append("Warning: the new ").append(name).append(" gets `").append(option).append("` from ").append(ours);
+            notes.append(". If the old one followed a file that changes, such as Rocket Pool's, set that option in the new ");
+            notes.append(name).append(".toml and restart it.\n");
         } else if (!ours.empty() && !duties::is_url(ours)) {
             if (content) bundle.options.insert_or_assign(option, OptionValue::text(in_use));
             if (!lost.empty()) continue;
@@ -167,10 +178,13 @@ bool survivor_refuses(const fs::path& bundle, const MachinePlan& plan, const key
 
 Result<std::string> add_replacement_state(const LocalInstance& survivor, SetupBundle& bundle) {
     const fs::path store = fs::path{option_text(survivor.options, "data-dir")} / keymanager::kStoreFolder;
-    HOLDFAST_TRY(bundle.more_files[kPackedRegistry], render_stored_settings(store, bundle.plan.instance));
+    HOLDFAST_TRY(const keymanager::KeyRegistry stored, keymanager::KeyFiles{store}.load_registry(""));
+    keymanager::KeyRegistry packed = copy_stored_settings(stored, bundle.plan.instance);
     if (const Result<keymanager::PairingKey> key = keymanager::PairingKey::load(store))
         bundle.more_files.emplace(kPackedSurvivorKey, key.value().public_key());
-    return add_followed_sources(survivor, store, bundle);
+    std::string notes = add_followed_sources(survivor, store, packed, bundle);
+    bundle.more_files[kPackedRegistry] = packed.render();
+    return notes;
 }
 
 Result<void> install_replacement_state(const Layout& layout, const fs::path& bundle, const std::string& instance,

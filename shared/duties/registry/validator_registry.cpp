@@ -91,11 +91,34 @@ void ValidatorRegistry::set_options(ProposerOptions options) {
 }
 
 void ValidatorRegistry::set_proposer_file(ProposerFile file) {
+    proposer_file_is_received_ = false;
+    received_disabled_.clear();
     enabled_again_.insert(proposer_file_.disabled.begin(), proposer_file_.disabled.end());
     proposer_file_ = std::move(file);
     for (PublicKey& key : proposer_file_.disabled) key = share_key(key);
     for (const PublicKey& key : proposer_file_.disabled) enabled_again_.erase(key);
     disabled_.insert(proposer_file_.disabled.begin(), proposer_file_.disabled.end());
+    update_proposers();
+}
+
+void ValidatorRegistry::drop_proposer_file() {
+    for (const PublicKey& key : std::exchange(proposer_file_, {}).disabled) {
+        if (!disabled_by_folder_.contains(key)) disabled_.erase(key);
+    }
+    update_proposers();
+}
+
+void ValidatorRegistry::set_received_file(std::optional<ProposerFile> file) {
+    if (!file && !proposer_file_is_received_) return;
+    ProposerFile received = std::move(file).value_or(ProposerFile{});
+    const std::vector<PublicKey> disabled = std::exchange(received.disabled, {});
+    set_proposer_file(std::move(received));
+    proposer_file_is_received_ = true;
+    for (const PublicKey& key : disabled) received_disabled_.insert(share_key(key));
+}
+
+void ValidatorRegistry::set_received_address(std::optional<Address> address) {
+    received_address_ = address;
     update_proposers();
 }
 
@@ -245,6 +268,7 @@ KeyStatus ValidatorRegistry::status(const PublicKey& key) const {
 
 // For a key in the Keymanager store, key sync decides whether the deletion or an import came last.
 bool ValidatorRegistry::is_excluded_by_peer(const PublicKey& key) const {
+    if (received_disabled_.contains(key)) return true;
     if (peer_exclusions_.disabled.contains(key) || peer_exclusions_.forgotten.contains(key)) return true;
     return peer_exclusions_.deleted.contains(key) && (book_ == nullptr || book_->find(key) == nullptr);
 }
@@ -263,8 +287,9 @@ std::vector<PublicKey> ValidatorRegistry::excluded_keys() const {
 }
 
 std::optional<PublicKey> ValidatorRegistry::key_enabled_again() const {
-    const auto found =
-        std::ranges::find_if(enabled_again_, [this](const PublicKey& key) { return !disabled_by_folder_.contains(key); });
+    const auto found = std::ranges::find_if(enabled_again_, [this](const PublicKey& key) {
+        return !disabled_by_folder_.contains(key) && !received_disabled_.contains(key);
+    });
     return found == enabled_again_.end() ? std::nullopt : std::optional{*found};
 }
 
@@ -321,12 +346,15 @@ ProposerChoice ValidatorRegistry::stored_defaults() const {
 
 std::vector<ConfiguredValues> ValidatorRegistry::configured_values() const {
     using enum SettingOrigin;
-    std::vector<ConfiguredValues> all{{kOptions, {}, options_.defaults},
-                                      {kProposerDefaults, {}, proposer_file_.defaults},
-                                      {kFeeRecipientFile, {}, choice_in_file(options_.fee_recipient_file)},
-                                      {kKeyFolder, {}, folder_defaults_}};
+    std::vector<ConfiguredValues> all{
+        {kOptions, {}, options_.defaults},
+        {kProposerDefaults, {}, proposer_file_is_received_ ? ProposerChoice{} : proposer_file_.defaults},
+        {kFeeRecipientFile, {}, choice_in_file(options_.fee_recipient_file)},
+        {kKeyFolder, {}, folder_defaults_}};
     for (const auto& [key, file] : file_of_key_) all.push_back({kFeeRecipientFile, key, choice_in_file(file)});
     for (const auto& [key, values] : folder_settings_) all.push_back({kKeyFolder, key, values});
+    // The other instance reports on its own file.
+    if (proposer_file_is_received_) return all;
     for (const auto& [key, values] : proposer_file_.by_key) all.push_back({kProposerSettings, key, values});
     return all;
 }
@@ -336,6 +364,12 @@ std::set<std::string> ValidatorRegistry::fee_recipient_files() const {
     for (const auto& [file, address] : file_addresses_) files.insert(file);
     if (!options_.fee_recipient_file.empty()) files.insert(options_.fee_recipient_file);
     return files;
+}
+
+std::string ValidatorRegistry::followed_address_file() const {
+    if (received_address_) return "of the other instance";
+    const std::set<std::string> files = fee_recipient_files();
+    return files.empty() ? std::string{} : *files.begin();
 }
 
 ProposerChoice ValidatorRegistry::choice_in_file(const std::string& file) const {
@@ -364,6 +398,7 @@ void ValidatorRegistry::apply_files(const PublicKey& key, RegistryEntry& entry) 
 
 void ValidatorRegistry::apply_file_defaults(RegistryEntry& entry) const {
     apply_source(folder_defaults_, SettingOrigin::kKeyFolder, entry);
+    apply_source({received_address_}, SettingOrigin::kFeeRecipientFile, entry);
     apply_source(choice_in_file(options_.fee_recipient_file), SettingOrigin::kFeeRecipientFile, entry);
     apply_source(proposer_file_.defaults, SettingOrigin::kProposerDefaults, entry);
 }

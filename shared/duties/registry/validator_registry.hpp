@@ -115,6 +115,12 @@ public:
     [[nodiscard]] const ProposerOptions& options() const { return options_; }
     // Replaces the previous version. Keys that an earlier version disabled stay disabled: they may be signing elsewhere.
     void set_proposer_file(ProposerFile file);
+    // Forgets the file, and which keys it disables. Only before keys are loaded.
+    void drop_proposer_file();
+    // The other instance's --proposer-settings or --fee-recipient-file, with the same rank as an own one, which it replaces.
+    // Keys that it disables count as excluded by that instance. Without a value, it no longer applies.
+    void set_received_file(std::optional<ProposerFile> file);
+    void set_received_address(std::optional<Address> address);
     // The current content of one of fee_recipient_files().
     void set_file_address(const std::string& file, const Address& address);
     // Settings that were added earlier take precedence.
@@ -134,6 +140,7 @@ public:
     // Replaces what is known of the other instance. These keys have the status kDisabled here, but stay loaded.
     void set_peer_exclusions(ExcludedKeys keys) { peer_exclusions_ = std::move(keys); }
     [[nodiscard]] const ExcludedKeys& peer_exclusions() const { return peer_exclusions_; }
+    [[nodiscard]] bool has_peer_exclusions() const { return peer_exclusions_ != ExcludedKeys{} || !received_disabled_.empty(); }
     [[nodiscard]] bool is_excluded_by_peer(const PublicKey& key) const;
 
     [[nodiscard]] RegistryEntry find(const PublicKey& key) const;
@@ -171,6 +178,8 @@ public:
     // The defaults from `holdfast set`.
     [[nodiscard]] ProposerChoice stored_defaults() const;
     [[nodiscard]] std::set<std::string> fee_recipient_files() const;
+    // Follows "the fee recipient file" in a message. Empty if neither instance's file applies.
+    [[nodiscard]] std::string followed_address_file() const;
     // See KeyFolder::settings_problem.
     [[nodiscard]] const std::string& folder_problem() const { return folder_problem_; }
     // The same values as find() gives, in the form that duties read.
@@ -179,6 +188,9 @@ public:
 private:
     ProposerOptions options_;
     ProposerFile proposer_file_;
+    bool proposer_file_is_received_{false};
+    std::set<PublicKey> received_disabled_;
+    std::optional<Address> received_address_;
     SettingsByKey folder_settings_;
     ProposerChoice folder_defaults_;
     std::string folder_problem_;

@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::string_view kKeyRowPrefix = "key ";
 constexpr std::string_view kChoiceRowPrefix = "settings ";
+constexpr std::string_view kSourceRowPrefix = "source ";
 
 struct StateWord {
     KeyState state;
@@ -210,6 +211,66 @@ bool KeyRegistry::merge(const PublicKey& key, const ChoiceRow& row, const std::s
     return true;
 }
 
+bool KeyRegistry::merge(const SourceRow& row, const std::string& from) {
+    const std::string name = row.option + ' ' + row.stamp.by;
+    if (sources_.contains(name) && row.stamp <= sources_.at(name).row.stamp) return false;
+    sources_[name].row = row;
+    count_change(sources_[name].change, {RowKind::kSource, {}, name}, from);
+    return true;
+}
+
+bool KeyRegistry::publish(const std::string& option, const SourceVersion& version) {
+    const SourceRow* known = find_source(option, owner_);
+    if (known != nullptr && known->state != SourceRow::State::kWithdrawn && known->digest == version.digest) return false;
+    SourceRow row = known == nullptr ? SourceRow{option} : *known;
+    row.state = fits_key_sync(*version.text) ? SourceRow::State::kFollowed : SourceRow::State::kTooLarge;
+    if (row.state == SourceRow::State::kFollowed) row.text = version.text;
+    row.digest = version.digest;
+    row.stamp = stamp_after(row.stamp, version.date);
+    return merge(row, {});
+}
+
+bool KeyRegistry::follow(const std::string& option, const SourceVersion* version, bool paired, WallTime now) {
+    const auto own = own_sources_.find(option);
+    const OwnSource* before = own == own_sources_.end() ? nullptr : &own->second;
+    if (version != nullptr) {
+        const OwnSource after = classify_source(before, *version, latest_source(option, owner_));
+        const bool changed = before == nullptr || *before != after;
+        own_sources_[option] = after;
+        const bool publishes = paired && version->is_current && after.role == OwnSource::Role::kOriginal;
+        return (publishes && publish(option, *version)) || changed;
+    }
+    // A replaced machine has never had the option, so it withdraws nothing that its predecessor has published.
+    if (before == nullptr) return false;
+    own_sources_.erase(own);
+    if (const SourceRow* published = find_source(option, owner_))
+        merge({.option = option, .state = SourceRow::State::kWithdrawn, .stamp = stamp_after(published->stamp, now)}, {});
+    return true;
+}
+
+const SourceRow* KeyRegistry::find_source(const std::string& option, const std::string& by) const {
+    const auto found = sources_.find(option + ' ' + by);
+    return found == sources_.end() ? nullptr : &found->second.row;
+}
+
+const SourceRow* KeyRegistry::latest_source(const std::string& option, const std::string& except) const {
+    const SourceRow* latest = nullptr;
+    for (const auto& [name, entry] : sources_) {
+        const SourceRow& row = entry.row;
+        if (row.option != option || row.state == SourceRow::State::kWithdrawn || row.stamp.by == except) continue;
+        if (latest == nullptr || row.stamp > latest->stamp) latest = &row;
+    }
+    return latest;
+}
+
+const SourceRow* KeyRegistry::received_source(const std::string& option) const {
+    return !own_sources_.contains(option) || has_dropped_copy(option) ? latest_source(option, {}) : nullptr;
+}
+
+bool KeyRegistry::has_dropped_copy(const std::string& option) const {
+    return own_sources_.contains(option) && own_sources_.at(option).role == OwnSource::Role::kDroppedCopy;
+}
+
 void KeyRegistry::record_options(const signing::KeySettings& options, const OptionDates& dates) {
     const std::optional<signing::KeySettings> before = std::exchange(options_, options);
     const std::set<Setting> absent_before = std::exchange(absent_options_, {});
@@ -263,6 +324,7 @@ void KeyRegistry::forget_origin(const std::string& partner) {
     };
     forget(keys_);
     forget(choices_);
+    forget(sources_);
 }
 
 void KeyRegistry::merge(const KeyRegistry& copy) {
@@ -335,6 +397,9 @@ KeyRegistry::ChangeSet KeyRegistry::since(std::uint64_t after, const std::string
         } else if (id.kind == RowKind::kChoice && is_wanted(choices_.at(id.key).change)) {
             change_set.choices.emplace_back(id.key, choices_.at(id.key).row);
             rows += 1 + builder_bytes(change_set.choices.back().second.choice) / kRowBytes;
+        } else if (id.kind == RowKind::kSource && is_wanted(sources_.at(id.source).change)) {
+            change_set.sources.push_back(sources_.at(id.source).row);
+            rows += 1 + change_set.sources.back().text->size() / kRowBytes;
         }
     }
     return change_set;
@@ -438,6 +503,9 @@ void KeyRegistry::write_head(JsonWriter& text) const {
             for (const auto& [setting, time] : edits_) text.decimal(to_string(setting), time);
         });
     }
+    text.object("own_sources", [&] {
+        for (const auto& own : own_sources_) text.object(own.first, [&] { write_own_source(text, own.second); });
+    });
     if (alarms_ != StoredAlarms{}) {
         text.object("alarms", [&] {
             alarms_.write_values(text);
@@ -459,6 +527,9 @@ std::vector<StoredRow> KeyRegistry::stored_rows(std::uint64_t after) const {
         if (id.kind == RowKind::kKey) {
             add(std::string{kKeyRowPrefix} + to_hex(id.key), next->first,
                 [&](JsonWriter& text) { write_row(text, id.key, keys_.at(id.key).row); });
+        } else if (id.kind == RowKind::kSource) {
+            add(std::string{kSourceRowPrefix} + id.source, next->first,
+                [&](JsonWriter& text) { write_row(text, sources_.at(id.source).row); });
         } else {
             add(std::string{kChoiceRowPrefix} + to_hex(id.key), next->first,
                 [&](JsonWriter& text) { write_row(text, id.key, choices_.at(id.key).row); });
@@ -477,6 +548,9 @@ Result<void> KeyRegistry::restore_row(const StoredRow& stored) {
     } else if (stored.name.starts_with(kChoiceRowPrefix)) {
         HOLDFAST_TRY(const auto row, read_choice_row(object));
         merge(row.first, row.second, {});
+    } else if (stored.name.starts_with(kSourceRowPrefix)) {
+        HOLDFAST_TRY(const SourceRow row, read_source_row(object));
+        merge(row, {});
     } else {
         return failure(ErrorCode::kMalformed, "unknown kind of row");
     }
@@ -505,6 +579,7 @@ std::string KeyRegistry::render() const {
     JsonWriter text;
     text.object([&] {
         write_head(text);
+        text.list("sources", sources_, [&](const auto& source) { text.object([&] { write_row(text, source.second.row); }); });
         text.array("keys", [&] {
             for (const auto& [key, entry] : keys_) text.object([&, &of = key, &row = entry.row] { write_row(text, of, row); });
         });
@@ -533,6 +608,11 @@ Result<void> KeyRegistry::read_head(const Json::Value& file) {
         if (bool_in(file["absent_options"], name.c_str())) absent_options_.insert(setting);
         if (const std::uint64_t time = number_in(file["edits"], name.c_str())) edits_[setting] = time;
     }
+    for (const char* option : kSharedOptions) {
+        const Json::Value& own = part(file["own_sources"], option);
+        if (own.isNull()) continue;
+        HOLDFAST_TRY(own_sources_[option], read_own_source(own));
+    }
     HOLDFAST_TRY(alarms_, StoredAlarms::read(file["alarms"]));
     return success();
 }
@@ -548,6 +628,10 @@ Result<KeyRegistry> KeyRegistry::parse(JsonText text, const std::string& owner) 
     HOLDFAST_TRY(registry.read_head(file));
     // The other instance may not have them yet.
     if (StoredAlarms{}.merge(registry.alarms_)) ++registry.changes_;
+    for (const Json::Value& source : items(file["sources"])) {
+        HOLDFAST_TRY(const SourceRow row, read_source_row(source));
+        registry.merge(row, {});
+    }
     for (const std::string_view stored : parts.keys) {
         HOLDFAST_TRY(const Json::Value one, parse_object(stored));
         HOLDFAST_TRY(const auto row, read_key_row(one));

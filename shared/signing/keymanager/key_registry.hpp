@@ -19,6 +19,7 @@
 #include "shared/base/time.hpp"
 #include "shared/base/types.hpp"
 #include "shared/signing/key_settings.hpp"
+#include "shared/signing/keymanager/shared_sources.hpp"
 #include "shared/signing/keymanager/stamp.hpp"
 #include "shared/signing/keymanager/stored_alarms.hpp"
 
@@ -113,6 +114,12 @@ public:
     // Merges a row received from `from`. Returns false if the local row is at least as new.
     bool merge(const PublicKey& key, const KeyRow& row, const std::string& from);
     bool merge(const PublicKey& key, const ChoiceRow& row, const std::string& from);
+    bool merge(const SourceRow& row, const std::string& from);
+    // Records what this instance's own option names now; null if it has no such option. If `paired`, it publishes the version.
+    // Returns whether anything has changed.
+    bool follow(const std::string& option, const SourceVersion* version, bool paired, WallTime now);
+    // Writes this instance's row, unless it has that version.
+    bool publish(const std::string& option, const SourceVersion& version);
     // Makes since() include the rows that were received from this partner, which may have lost them.
     void forget_origin(const std::string& partner);
     // Merges another copy of this instance's registry.
@@ -142,6 +149,11 @@ public:
     [[nodiscard]] std::vector<PublicKey> chosen() const;
     // Whether the builder configurations of all keys would still fit into the file, if `key` had that of `choice`.
     [[nodiscard]] bool has_room_for(const PublicKey& key, const signing::KeySettings& choice) const;
+    // What the instance `by` has published or withdrawn; null if there is nothing.
+    [[nodiscard]] const SourceRow* find_source(const std::string& option, const std::string& by) const;
+    // The version that applies instead of an own source; null if there is none.
+    [[nodiscard]] const SourceRow* received_source(const std::string& option) const;
+    [[nodiscard]] bool has_dropped_copy(const std::string& option) const;
     [[nodiscard]] const std::set<std::string>& partners() const { return partners_; }
     [[nodiscard]] const StoredAlarms& alarms() const { return alarms_; }
     [[nodiscard]] const PairingRecord& pairing() const { return pairing_; }
@@ -151,11 +163,12 @@ public:
     struct ChangeSet {
         std::vector<std::pair<PublicKey, KeyRow>> keys{};
         std::vector<std::pair<PublicKey, ChoiceRow>> choices{};
+        std::vector<SourceRow> sources{};
         std::uint64_t upto{0};  // includes all changes up to this number
         bool more{false};
     };
     // The changes after number `after`, oldest first and at most `max` rows, excluding those received from `except`. A large
-    // builder configuration counts as several rows.
+    // source or builder configuration counts as several rows.
     [[nodiscard]] ChangeSet since(std::uint64_t after, const std::string& except, std::size_t max) const;
 
     // The head, and the rows that have changed after number `after`.
@@ -179,15 +192,18 @@ private:
         Change change{};
     };
 
-    enum class RowKind : std::uint8_t { kKey, kChoice };
+    enum class RowKind : std::uint8_t { kKey, kChoice, kSource };
     struct RowId {
         RowKind kind{};
         PublicKey key{};
+        std::string source{};  // a key of sources_
     };
 
     std::string owner_;
     std::map<PublicKey, Entry<KeyRow>> keys_;
     std::map<PublicKey, Entry<ChoiceRow>> choices_;
+    std::map<std::string, Entry<SourceRow>> sources_;  // by option and instance
+    std::map<std::string, OwnSource> own_sources_;     // by option
     std::set<std::string> partners_;
     PairingRecord pairing_;
     StoredAlarms alarms_;
@@ -199,6 +215,8 @@ private:
 
     // Gives a row the next number.
     void count_change(Change& change, RowId id, std::string from = {});
+    // The latest that is not withdrawn, and not by `except`.
+    [[nodiscard]] const SourceRow* latest_source(const std::string& option, const std::string& except) const;
     void write_head(JsonWriter& text) const;
     [[nodiscard]] Result<void> read_head(const Json::Value& file);
     [[nodiscard]] Result<void> restore_row(const StoredRow& stored);
