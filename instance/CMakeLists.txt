@@ -9,8 +9,9 @@ holdfast_module(instance_services
         keymanager/access.cpp keymanager/alarms_api.cpp keymanager/api.cpp keymanager/change_log.cpp
         keymanager/key_sync.cpp keymanager/local_api.cpp
         keymanager/manager.cpp keymanager/manager_sync.cpp keymanager/pairing.cpp keymanager/pairing_query.cpp
-        keymanager/pairing_secret.cpp keymanager/protectors.cpp keymanager/requests.cpp
-        keymanager/registry_writer.cpp
+        keymanager/pairing_secret.cpp
+        keymanager/pending_changes.cpp keymanager/pending_message.cpp
+        keymanager/protectors.cpp keymanager/registry_writer.cpp keymanager/requests.cpp
         notify/dispatcher.cpp notify/events.cpp notify/message_queue.cpp notify/messages.cpp notify/milestones.cpp
         notify/lost_proposals.cpp
         notify/notifications.cpp notify/ping.cpp notify/receiver.cpp notify/record.cpp notify/warnings.cpp

@@ -36,6 +36,7 @@ enum class Call : std::uint8_t {
     kResume,
     kComplete,
     kShutdowns,
+    kSealedMessages,
 };
 
 // Roles as bits.

@@ -79,6 +79,7 @@ Service::Answer Service::perform(Question& question) {
         case Call::kBeat: return beat(question);
         case Call::kHeartbeats: return heartbeats(question);
         case Call::kShutdowns: return shutdowns(question);
+        case Call::kSealedMessages: return sealed_messages(question);
         case Call::kHalt: return halt(question);
         case Call::kLiftHalt: return lift(question);
         case Call::kExchangeHalts: return exchange_halts(question);

@@ -10,6 +10,7 @@
 
 #include "protector/access.hpp"
 #include "protector/membership.hpp"
+#include "protector/message_store.hpp"
 #include "protector/recovery/twins.hpp"
 #include "protector/refusals.hpp"
 #include "protector/stops/dispute_store.hpp"
@@ -43,6 +44,7 @@ public:
         StoredDisputes disputes{};
         StoredHalts halts{};
         std::function<std::string()> certificates_tag{[] { return std::string{}; }};
+        MessageStore messages{};
     };
     explicit Service(Parts parts);
 
@@ -108,6 +110,7 @@ private:
     Answer beat(Question& question);
     Answer heartbeats(Question& question);
     Answer shutdowns(Question& question);
+    Answer sealed_messages(Question& question);
     Answer peers(Question& question);
     Answer answer_status(Question& question);
     Answer health(Question& question);

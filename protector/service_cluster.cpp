@@ -121,6 +121,17 @@ Service::Answer Service::shutdowns(Question& question) {
     co_return json_response(shutdowns_.render(now));
 }
 
+Service::Answer Service::sealed_messages(Question& question) {
+    Result<protection::SealedExchange> request = co_await parse(question, &protection::parse_sealed_exchange);
+    if (!request) co_return make_error(400, request.error().message);
+    if (!question.client.plain && request.value().from != question.client.caller.name)
+        co_return refusal(question, 403, Refusal::kRole, "from: expected the name in the certificate");
+    // With a hung disk, the other instance's message is still served in time.
+    const SteadyTime deadline = parts_.clock.steady() + std::chrono::milliseconds{1500};
+    const auto messages = co_await parts_.messages.exchange(std::move(request).value(), deadline);
+    co_return json_response(protection::render_sealed_messages(messages));
+}
+
 Service::Answer Service::peers(Question& question) {
     auto parsed = protection::parse_peer_request(question.body());
     if (!parsed) co_return make_error(400, parsed.error().message);

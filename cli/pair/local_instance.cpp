@@ -136,7 +136,7 @@ std::string LocalInstance::unconfirmed(const Json::Value& response) const {
     const bool none_confirmed =
         std::none_of(partners.begin(), partners.end(), [](const Json::Value& one) { return one == true; });
     const bool in_pair = part == "secondary" || expected == "yes" || (expected != "no" && !partners.empty());
-    if (!in_pair || !none_confirmed) return {};
+    if (!in_pair || !none_confirmed || bool_in(response, "at_protectors")) return {};
     return "the other instance has not confirmed the change. It gets it when both are running and in contact; until then, it "
            "would use its previous keys and settings after a takeover. See `holdfast status` on its machine";
 }
@@ -147,7 +147,8 @@ std::string LocalInstance::confirmed(const Json::Value& response) {
     for (auto partner = partners.begin(); partner != partners.end(); ++partner) {
         if (*partner == true) names += " and " + partner.name();
     }
-    return names;
+    const bool waits = bool_in(response, "at_protectors") && names == "this instance";
+    return waits ? names + ", and at the protectors for the other instance" : names;
 }
 
 std::string leaving_during_growth(const std::filesystem::path& settings) {

@@ -301,6 +301,38 @@ paths:
           $ref: '#/components/responses/WrongMethod'
         '409':
           $ref: '#/components/responses/Conflict'
+  /v1/sealed-messages:
+    post:
+      operationId: exchangeSealedMessages
+      summary: Leave a message for the other instance, and fetch its message
+      description: >-
+        The protector keeps one message per sender, for the four latest senders, and cannot read them. With TLS, `from` must be
+        the name in the certificate. Messages affect no approval.
+      x-roles: [instance]
+      x-any-time: true
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/SealedExchange'
+      responses:
+        '200':
+          description: The stored messages. The caller's own is listed only once it is on disk.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/SealedList'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '405':
+          $ref: '#/components/responses/WrongMethod'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedForm'
   /v1/shutdowns:
     post:
       operationId: announceShutdown
@@ -1609,6 +1641,49 @@ components:
         program:
           type: string
           pattern: '^(instance|member)/[A-Za-z0-9._-]{1,48}$'
+    SealedMessage:
+      type: object
+      required: [from, id, pairing_key, to]
+      properties:
+        from:
+          $ref: '#/components/schemas/Name'
+        id:
+          type: string
+        pairing_key:
+          type: string
+          description: The sender's public pairing key
+        to:
+          type: string
+          description: The recipient's public pairing key
+        sealed:
+          type: string
+          description: At most 8 MiB, and required in a request. A response omits it for the caller's own message and for known ones.
+    SealedExchange:
+      type: object
+      additionalProperties: false
+      required: [from]
+      properties:
+        from:
+          $ref: '#/components/schemas/Name'
+        known:
+          type: array
+          maxItems: 64
+          description: The ids of messages that the caller already has
+          items:
+            type: string
+        message:
+          $ref: '#/components/schemas/SealedMessage'
+        withdraw:
+          type: boolean
+          description: Removes the caller's message
+    SealedList:
+      type: object
+      required: [messages]
+      properties:
+        messages:
+          type: array
+          items:
+            $ref: '#/components/schemas/SealedMessage'
     ShutdownList:
       type: object
       required: [shutdowns]

@@ -8,6 +8,16 @@
 
 namespace holdfast::instance {
 
+Task<Result<void>> EngineDuty::take_over(SteadyTime deadline) {
+    if (before_duty_) {
+        const std::uint64_t before = stand_downs_;
+        const Result<void> ready = co_await before_duty_(deadline);
+        HOLDFAST_CO_TRY(ready);
+        if (stand_downs_ != before) co_return failure(ErrorCode::kCancelled, "ordered to stand down while going on duty");
+    }
+    co_return co_await engine_.take_over(deadline);
+}
+
 std::vector<validator::HealthCheck> EngineDuty::checks() const {
     std::vector<validator::HealthCheck> all = engine_.checks();
     if (more_checks_) std::ranges::move(more_checks_(), std::back_inserter(all));

@@ -31,20 +31,27 @@ class EngineDuty final : public Duty {
 public:
     using MoreChecks = std::function<std::vector<validator::HealthCheck>()>;
     using NeededHosts = std::function<std::vector<std::string>()>;
+    // A takeover waits for it, and fails with it.
+    using BeforeDuty = std::function<Task<Result<void>>(SteadyTime deadline)>;
 
     // Everything passed must outlive the object. `self`: our name. `more_checks`: of parts other than the engine.
     EngineDuty(Clock& clock, validator::Engine& engine, protection::QuorumClient& quorum, std::string self,
-               const healthcheck::FailoverTimes& times, MoreChecks more_checks = {}, NeededHosts needed_hosts = {})
+               const healthcheck::FailoverTimes& times, MoreChecks more_checks = {}, NeededHosts needed_hosts = {},
+               BeforeDuty before_duty = {})
         : clock_{clock},
           engine_{engine},
           quorum_{quorum},
           self_{std::move(self)},
           times_{times},
           more_checks_{std::move(more_checks)},
-          needed_hosts_{std::move(needed_hosts)} {}
+          needed_hosts_{std::move(needed_hosts)},
+          before_duty_{std::move(before_duty)} {}
 
-    Task<Result<void>> take_over(SteadyTime deadline) override { return engine_.take_over(deadline); }
-    void stand_down() override { engine_.stand_down(); }
+    Task<Result<void>> take_over(SteadyTime deadline) override;
+    void stand_down() override {
+        ++stand_downs_;
+        engine_.stand_down();
+    }
     void close_after(Slot last) override { engine_.close_after(last); }
     void reopen() override { engine_.reopen(); }
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const override;
@@ -70,6 +77,8 @@ private:
     healthcheck::FailoverTimes times_;
     MoreChecks more_checks_;
     NeededHosts needed_hosts_;
+    BeforeDuty before_duty_;
+    std::uint64_t stand_downs_{0};
 
     [[nodiscard]] healthcheck::Sight see(const std::vector<std::vector<protection::Heard>>& heard,
                                          const healthcheck::FailoverTimes& times) const;

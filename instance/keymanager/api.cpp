@@ -9,6 +9,7 @@
 #include "instance/keymanager/access.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/signing/builder_settings_json.hpp"
 
@@ -33,6 +34,8 @@ constexpr std::array kSettingRoutes{kFeeRecipient, kGasLimit, kGraffiti, kBuilde
 constexpr const char* kSetByCluster =
     "one node cannot change the fee recipient or gas limit of a distributed validator: a threshold of operators runs "
     "`holdfast distributed fee-recipient sign`, then every operator runs `holdfast distributed fee-recipient combine`";
+constexpr const char* kNotDelivered =
+    "neither the other instance nor a quorum of protectors has the change yet, so a takeover could use the previous value";
 constexpr const char* kShareIsElsewhere =
     "this instance does not hold the validator's share: use `holdfast distributed exit sign` and `holdfast distributed exit "
     "combine`";
@@ -334,7 +337,13 @@ Api::Response Api::change_setting(const net::ServerRequest& request, PublicKey k
     if (!saved)
         co_return make_error(500,
                              "cannot save the setting, so it applies only until the next restart: " + saved.error().message);
-    co_return done(set ? 202 : 204);
+    HttpResponse response = done(set ? 202 : 204);
+    bool delivered = true;
+    if (sources_.deliver) delivered = co_await sources_.deliver();
+    if (delivered) co_return response;
+    log_warn("The {} of {} has changed, but {}", to_string(setting), to_hex(key), kNotDelivered);
+    response.headers.push_back({"holdfast-warning", kNotDelivered});
+    co_return response;
 }
 
 Api::Response Api::sign_exit(const net::ServerRequest& request, PublicKey key) const {

@@ -44,6 +44,8 @@ struct ApiSources {
     std::function<std::optional<ethereum::UnsafeAddress>(const Address&)> unsafe_address;
     // Whether a changed setting would miss an instance that may be on duty, because of a growth. May be unset.
     std::function<Task<Result<bool>>()> settings_are_fixed;
+    // See PendingChanges::deliver(). May be unset.
+    std::function<Task<bool>()> deliver;
     // Signs an exit without publishing it. The epoch defaults to the current one. kNotFound if the key is not on the chain.
     std::function<Task<Result<ethereum::SignedVoluntaryExit>>(PublicKey, std::optional<Epoch>)> sign_exit;
     // Given either of the two keys. Unset, or nothing, for a key outside a DV cluster.

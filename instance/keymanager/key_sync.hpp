@@ -37,6 +37,8 @@ public:
     // A request that gets no valid response is followed by a greeting.
     Task<Result<std::string>> write_request();
 
+    // Null until begin() has succeeded.
+    [[nodiscard]] const std::shared_ptr<const PairingKey>& pairing_key() const { return key_; }
     // Describes the refusal of a sender within the last two minutes; otherwise empty.
     [[nodiscard]] std::string refusal() const;
     // Whether the secondary has changes, and refuses this instance's responses. It then repeats its greeting.

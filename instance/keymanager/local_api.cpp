@@ -49,7 +49,8 @@ void write_builder_urls(JsonWriter& text, const duties::ValidatorRegistry& regis
 
 struct LocalApi::Report {
     bool changed{false};
-    bool effective{true};  // false: other sources override a new value for every validator
+    bool effective{true};         // false: other sources override a new value for every validator
+    bool fits_protectors{false};  // unlike keystores and alarms, the change can wait there
     std::vector<Status> statuses{};
     std::vector<std::string> notes{};
 };
@@ -300,6 +301,7 @@ Task<Result<LocalApi::Report>> LocalApi::change_settings(std::string body) {
     if (!switched) co_return switched.error();
     report.changed = report.changed || switched.value();
     check_effect(change.value(), report);
+    report.fits_protectors = true;
     co_return report;
 }
 
@@ -318,7 +320,15 @@ Task<net::Reply> LocalApi::answer(net::ServerRequest request) {
         co_return net::make_error(405, "use POST or DELETE for /v1/keys, and GET or POST for /v1/settings");
     }
     if (!report) co_return net::make_error(report.error().code == ErrorCode::kMalformed ? 400 : 409, report.error().message);
-    if (request.message.method != "GET") partners = co_await manager_.wait_for_partners();
+    const std::uint64_t change = manager_.key_registry().changes();
+    bool delivered = false;
+    // The other instance's own confirmation is worth a wait, as long as it can be expected.
+    if (report.value().fits_protectors && !manager_.expects_partner()) delivered = co_await pending_.deliver();
+    if (delivered) {
+        partners = manager_.confirmations(change);
+    } else if (request.message.method != "GET") {
+        partners = co_await manager_.wait_for_partners();
+    }
     JsonWriter text;
     text.object([&] {
         text.member("changed", report.value().changed);
@@ -333,6 +343,7 @@ Task<net::Reply> LocalApi::answer(net::ServerRequest request) {
         text.object("confirmed", [&] {
             for (const auto& partner : partners) text.member(partner.first, partner.second);
         });
+        text.member("at_protectors", report.value().fits_protectors && pending_.is_at_protectors(change));
         signing::KeySettings options = manager_.dependencies().options;
         options.builder_config.reset();  // its URLs may hold secrets
         text.object("options", [&] { write_settings(text, options); });

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "instance/keymanager/manager.hpp"
+#include "instance/keymanager/pending_changes.hpp"
 #include "shared/duties/registry/validator_registry.hpp"
 #include "shared/net/http_server.hpp"
 
@@ -14,8 +15,8 @@ namespace holdfast::keymanager {
 class LocalApi {
 public:
     // All references must outlive the object. `is_dv_node`: a cluster lock sets the fee recipients and gas limits.
-    LocalApi(Manager& manager, const duties::ValidatorRegistry& registry, bool is_dv_node)
-        : manager_{manager}, registry_{registry}, is_dv_node_{is_dv_node} {}
+    LocalApi(Manager& manager, PendingChanges& pending, const duties::ValidatorRegistry& registry, bool is_dv_node)
+        : manager_{manager}, pending_{pending}, registry_{registry}, is_dv_node_{is_dv_node} {}
 
     Task<net::Reply> answer(net::ServerRequest request);
 
@@ -24,6 +25,7 @@ private:
     struct SettingsChange;
 
     Manager& manager_;
+    PendingChanges& pending_;
     const duties::ValidatorRegistry& registry_;
     bool is_dv_node_;
     std::string caller_{"a command at the control socket"};

@@ -205,7 +205,7 @@ Task<Manager::Enrolment> Manager::enrol(std::vector<PublicKey> keys, std::vector
 }
 
 Task<Result<void>> Manager::store(std::vector<signing::KeyToStore> keys, std::shared_ptr<const void> owner) {
-    constexpr std::size_t kBatch = KeyFiles::kKeysPerWrite;
+    static constexpr std::size_t kBatch = KeyFiles::kKeysPerWrite;
     const std::size_t batches = (keys.size() + kBatch - 1) / kBatch;
     return deps_.disk.writer().try_each(
         batches, [files = files_, keys = std::move(keys), owner = std::move(owner)](std::size_t i) {
@@ -685,10 +685,19 @@ Task<Result<bool>> Manager::set_alarms(AlarmChange change, std::string caller) {
     co_return changed;
 }
 
+// A temporary standby follows the primary's files, and would leave its rows behind.
+bool Manager::publishes() const { return has_partner() && deps_.instance != healthcheck::kTemporaryStandby; }
+
+void Manager::publish_disabled_keys(std::string text, bool is_empty) {
+    if (read_only_ || !publishes() || (is_empty && key_registry_.find_source(kDisabledKeysSource, deps_.instance) == nullptr))
+        return;
+    if (!key_registry_.publish(kDisabledKeysSource, make_source_version(std::move(text), deps_.clock.now()))) return;
+    writer_.store();
+    changed_.notify_all();
+}
+
 void Manager::follow_source(const std::string& option, const SourceVersion* version) {
-    // A temporary standby follows the primary's files, and would leave its rows behind.
-    const bool paired = has_partner() && deps_.instance != healthcheck::kTemporaryStandby;
-    if (!key_registry_.follow(option, version, paired, deps_.clock.now())) return;
+    if (!key_registry_.follow(option, version, publishes(), deps_.clock.now())) return;
     if (!read_only_) writer_.store();
     if (hooks_.on_sources) hooks_.on_sources();
     changed_.notify_all();

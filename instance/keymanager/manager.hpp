@@ -72,6 +72,8 @@ struct ManagerHooks {
     std::function<FollowedSources()> followed{};
     // Called when a row of a shared source has changed, or the first partner is known. May be empty.
     std::function<void()> on_sources{};
+    // Called with each new version of the other instance's row kDisabledKeysSource. May be empty.
+    std::function<void(const std::string&)> on_disabled_keys{};
 };
 
 struct ManagerDependencies {
@@ -125,11 +127,24 @@ public:
     Task<Result<bool>> set_alarms(AlarmChange change, std::string caller = {});
     // See KeyRegistry::follow(). The write is not awaited.
     void follow_source(const std::string& option, const SourceVersion* version);
+    // Writes the row kDisabledKeysSource, if this instance has a partner. `is_empty`: the text lists no key.
+    void publish_disabled_keys(std::string text, bool is_empty);
+    // Merges the settings and sources of a message that `from` has left at the protectors. The write is not awaited.
+    void merge_pending(const std::string& from, const KeyRegistry::ChangeSet& changes);
     // Each sync message carries the sender's latest value.
     void share_fees(instance::AnnouncedFees fees) { own_fees_ = std::move(fees); }
     [[nodiscard]] const std::optional<instance::AnnouncedFees>& fees_of_partner() const { return partner_fees_; }
     // Whether each other instance has confirmed all changes made so far. Waits for them as long as they make progress.
     Task<std::map<std::string, bool>> wait_for_partners();
+    // The same without waiting, for the changes up to this number.
+    [[nodiscard]] std::map<std::string, bool> confirmations(std::uint64_t change) const;
+    // Whether the other instance of the pair has the changes up to this number.
+    [[nodiscard]] bool is_confirmed(std::uint64_t change) const;
+    // Whether its latest message is recent, and no exchange has failed since.
+    [[nodiscard]] bool is_in_contact() const { return contact_until_ && deps_.clock.steady() < *contact_until_; }
+    void on_contact_lost() { contact_until_ = deps_.clock.steady(); }
+    // In contact, or started so recently that its first message may still come.
+    [[nodiscard]] bool expects_partner() const;
     // Whether another instance has ever synchronized, and is not retired.
     [[nodiscard]] bool has_partner() const;
     // For how long changes have waited without progress for another instance; zero if one has them all.
@@ -163,6 +178,8 @@ public:
     // Waits for a local change, for end_wait() or for `deadline`.
     Task<void> wait_for_changes(SteadyTime deadline);
     void end_wait();
+    // Waits for any change or sync message, or for `deadline`.
+    Task<bool> wait_for_news(SteadyTime deadline) { return changed_.wait_until(deps_.clock, deadline); }
 
 private:
     struct Decryption;
@@ -206,6 +223,8 @@ private:
     std::vector<PublicKey> unlisted_;
     TaskMutex changing_;  // serialises requests that change keys
     TaskMutex saving_;
+    SteadyTime started_{deps_.clock.steady()};
+    std::optional<SteadyTime> contact_until_;  // none before the first exchange
     bool read_only_{false};
     bool unsaved_{false};
     bool waits_{false};  // in wait_for_changes()
@@ -215,6 +234,7 @@ private:
     [[nodiscard]] bool uses(const PublicKey& key) const { return hooks_.has(key) && key_registry_.allows(key); }
     [[nodiscard]] bool disabled(const PublicKey& key) const { return hooks_.disabled && hooks_.disabled(key); }
     [[nodiscard]] bool is_synchronized() const;
+    [[nodiscard]] bool publishes() const;
     [[nodiscard]] ChangeLog::Settings settings_of(const PublicKey& key) const;
     [[nodiscard]] AlarmValues alarms_in_effect() const { return key_registry_.alarms().applied_to(deps_.alarm_options.values); }
     // Calls the hooks and wakes waiting tasks after a change.
@@ -255,7 +275,11 @@ private:
 
     // The steps of reading a sync message. Those that merge rows return whether any has changed.
     void drop_known_keys(SyncMessage& update) const;
-    bool merge_sources(const SyncMessage& update);
+    bool merge_sources(const std::string& from, const std::vector<SourceRow>& rows);
+    // Returns the keys whose row has changed.
+    std::vector<PublicKey> merge_choices(const std::string& from, const std::vector<std::pair<PublicKey, ChoiceRow>>& rows,
+                                         ChangeLog& log);
+    void record_progress(const SyncMessage& update, const Partner& partner);
     // Merges either the key rows that come with a new keystore, or the others.
     bool merge_keys(const SyncMessage& update, bool with_keystore);
     // Settings and deletions take effect even if the disk fails.

@@ -18,6 +18,8 @@ namespace {
 
 // A message with this many keys is smaller than 1 MiB.
 constexpr std::size_t kRowsMax = 500;
+// Longer than the pause between the messages of an idle pair.
+constexpr Duration kContactTime = std::chrono::seconds{35};
 
 }  // namespace
 
@@ -31,6 +33,7 @@ struct Manager::SyncMessage {
     std::vector<std::pair<PublicKey, KeyRow>> keys;
     std::vector<std::pair<PublicKey, ChoiceRow>> choices;
     std::vector<SourceRow> sources;
+    bool has_sources{false};                   // the field exists, so the sender also reads messages at the protectors
     std::map<PublicKey, DecryptedKey> opened;  // the local keys among `keys` that are in use
     StoredAlarms alarms;                       // all of them, in every message
     std::optional<instance::AnnouncedFees> fees;
@@ -129,6 +132,7 @@ std::unique_ptr<Result<Manager::SyncMessage>> Manager::parse_sync_message(const 
             HOLDFAST_TRY(auto row, read_choice_row(one));
             update.choices.push_back(std::move(row));
         }
+        update.has_sources = object.isMember("sources");
         for (const Json::Value& one : items(object["sources"])) {
             HOLDFAST_TRY(update.sources.emplace_back(), read_source_row(one));
         }
@@ -162,21 +166,31 @@ Task<void> Manager::wait_while_confirming(std::function<bool()> is_done) {
     }
 }
 
+std::map<std::string, bool> Manager::confirmations(std::uint64_t change) const {
+    std::map<std::string, bool> all;
+    for (const std::string& name : key_registry_.partners()) {
+        const auto partner = partners_.find(name);
+        if (!deps_.retired.contains(name)) all[name] = partner != partners_.end() && partner->second.confirmed >= change;
+    }
+    return all;
+}
+
 Task<std::map<std::string, bool>> Manager::wait_for_partners() {
-    const auto find_confirmations = [this, change = key_registry_.changes()] {
-        std::map<std::string, bool> confirmations;
-        for (const std::string& name : key_registry_.partners()) {
-            const auto partner = partners_.find(name);
-            if (!deps_.retired.contains(name))
-                confirmations[name] = partner != partners_.end() && partner->second.confirmed >= change;
-        }
-        return confirmations;
-    };
-    std::function<bool()> is_done = [find_confirmations] {
-        return std::ranges::all_of(find_confirmations(), [](const auto& one) { return one.second; });
+    const std::uint64_t change = key_registry_.changes();
+    std::function<bool()> is_done = [this, change] {
+        return std::ranges::all_of(confirmations(change), [](const auto& one) { return one.second; });
     };
     co_await wait_while_confirming(std::move(is_done));
-    co_return find_confirmations();
+    co_return confirmations(change);
+}
+
+bool Manager::is_confirmed(std::uint64_t change) const {
+    return std::ranges::any_of(confirmations(change),
+                               [](const auto& one) { return one.second && one.first != healthcheck::kTemporaryStandby; });
+}
+
+bool Manager::expects_partner() const {
+    return contact_until_ ? is_in_contact() : deps_.clock.steady() < started_ + kContactTime;
 }
 
 bool Manager::has_partner() const {
@@ -193,6 +207,7 @@ bool Manager::is_synchronized() const {
 
 Duration Manager::unconfirmed_for() const {
     if (key_registry_.changes() == 0 || is_synchronized()) return {};
+    if (!is_in_contact() && key_registry_.progress().confirmed >= key_registry_.changes()) return {};
     if (!unconfirmed_since_) unconfirmed_since_ = deps_.clock.steady();
     return deps_.clock.steady() - *unconfirmed_since_;
 }
@@ -244,25 +259,65 @@ bool Manager::merge_keys(const SyncMessage& update, bool with_keystore) {
     return true;
 }
 
-bool Manager::merge_sources(const SyncMessage& update) {
+bool Manager::merge_sources(const std::string& from, const std::vector<SourceRow>& rows) {
     bool merged = false;
-    for (const SourceRow& row : update.sources) merged = key_registry_.merge(row, update.from) || merged;
+    for (const SourceRow& row : rows) {
+        if (!key_registry_.merge(row, from)) continue;
+        merged = true;
+        const bool stops_keys = row.option == kDisabledKeysSource && row.stamp.by != deps_.instance;
+        if (stops_keys && hooks_.on_disabled_keys) hooks_.on_disabled_keys(*row.text);
+    }
     if (!merged) return false;
     unsaved_ = true;
     if (hooks_.on_sources) hooks_.on_sources();
     return true;
 }
 
-bool Manager::merge_without_files(const SyncMessage& update, bool synchronized) {
-    const bool keys = merge_keys(update, false);
+std::vector<PublicKey> Manager::merge_choices(const std::string& from, const std::vector<std::pair<PublicKey, ChoiceRow>>& rows,
+                                              ChangeLog& log) {
     std::vector<PublicKey> chosen;
-    ChangeLog log{"the instance " + update.from};
-    for (const auto& [key, row] : update.choices) {
+    for (const auto& [key, row] : rows) {
         const ChangeLog::Settings before = settings_of(key);
-        if (!key_registry_.merge(key, row, update.from)) continue;
+        if (!key_registry_.merge(key, row, from)) continue;
         log.add_stored(key, before, settings_of(key));
         chosen.push_back(key);
     }
+    return chosen;
+}
+
+void Manager::merge_pending(const std::string& from, const KeyRegistry::ChangeSet& changes) {
+    ChangeLog log{"the instance " + from + ", through the protectors"};
+    const bool has_sources = merge_sources(from, changes.sources);
+    const std::vector<PublicKey> chosen = merge_choices(from, changes.choices, log);
+    if (!has_sources && chosen.empty()) return;
+    log.write();
+    // An edit of an option here may be later than a default that has just arrived.
+    apply_edited_options(false);
+    unsaved_ = true;
+    writer_.store();
+    notify_changed(false, true);
+}
+
+void Manager::record_progress(const SyncMessage& update, const Partner& partner) {
+    if (update.from == healthcheck::kTemporaryStandby) return;
+    contact_until_ = deps_.clock.steady() + kContactTime;
+    SyncProgress progress;
+    // A release without sources confirms them too, although it ignores them.
+    if (update.has_sources) {
+        progress = key_registry_.progress();
+        progress.reads_protectors = true;
+        progress.confirmed = std::max(progress.confirmed, std::min(partner.confirmed, key_registry_.changes()));
+        if (!update.more) progress.seen = partner.seen;
+    }
+    if (progress == key_registry_.progress() && !writer_.is_lost()) return;
+    key_registry_.set_progress(progress);
+    writer_.store();
+}
+
+bool Manager::merge_without_files(const SyncMessage& update, bool synchronized) {
+    const bool keys = merge_keys(update, false);
+    ChangeLog log{"the instance " + update.from};
+    const std::vector<PublicKey> chosen = merge_choices(update.from, update.choices, log);
     const AlarmValues alarms_before = alarms_in_effect();
     const bool alarms = key_registry_.merge(update.alarms);
     log.add_alarms(alarms_before, alarms_in_effect());
@@ -340,7 +395,7 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
     const bool synchronized = update->known_run == deps_.run && !restarted && !update->more;
     drop_known_keys(*update);
     // A row takes effect when it is merged, because a repeated message changes nothing. It is confirmed once it is saved.
-    const bool has_sources = merge_sources(*update);
+    const bool has_sources = merge_sources(update->from, update->sources);
     const bool merged = merge_without_files(*update, synchronized) || has_sources;
     co_await remove_keystores(update);
     const Result<bool> added = co_await add_keystores(update);
@@ -358,6 +413,7 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
     partner.seen = update->upto;
     const std::uint64_t before =
         std::exchange(partner.confirmed, update->known_run == deps_.run && !restarted ? update->known : 0);
+    record_progress(*update, partner);
     // A large import takes many messages.
     if (partner.confirmed > before || is_synchronized()) unconfirmed_since_.reset();
     changed_.notify_all();

@@ -38,6 +38,7 @@ public:
         Notifications& notifications;
         ProblemWatch& problems;
         ManagedKeys* managed;  // null without a data directory
+        EngineDuty::BeforeDuty before_duty;
     };
 
     FailoverRuntime(const Dependencies& deps, EngineDuty::MoreChecks more_checks, EngineDuty::NeededHosts needed_hosts,

@@ -45,7 +45,12 @@ SignerStackDependencies KeyRuntime::signer_dependencies() {
                     alarms_.update(signer_.managed()->stored_alarms());
                 },
             .on_key_settings = [this] { configuration_.on_key_settings(); },
-            .on_sources = [this] { received_.wake(); }};
+            .on_sources =
+                [this] {
+                    received_.wake();
+                    exclusions_.publish();
+                },
+            .on_disabled_keys = [this](const std::string& json) { exclusions_.add(json); }};
 }
 
 Task<Result<void>> KeyRuntime::load(Extension& extension) {
@@ -56,7 +61,7 @@ Task<Result<void>> KeyRuntime::load(Extension& extension) {
     const Result<void> followed = co_await follower_.load(manager);
     HOLDFAST_CO_TRY(followed);
     co_await received_.load(manager);
-    HOLDFAST_CO_TRY(exclusions_.load());
+    HOLDFAST_CO_TRY(exclusions_.load(manager));
     const Result<void> loaded = co_await signer_.load(extension, decrypting_.get_token());
     HOLDFAST_CO_TRY(loaded);
     co_await watch_.load();
@@ -68,6 +73,26 @@ Task<Result<void>> KeyRuntime::load(Extension& extension) {
     const std::string unknown = registry.proposers().unknown_keys(known);
     if (!unknown.empty()) log_warn("proposer-settings: {}", unknown);
     co_return success();
+}
+
+void KeyRuntime::read_pending_changes() { context_.background.spawn("changes at the protectors", merge_pending_changes()); }
+
+Task<void> KeyRuntime::merge_pending_changes() {
+    if (ManagedKeys* managed = signer_.managed()) {
+        managed->pending().start(context_.background);
+        co_await managed->pending().wait_for_first_read();
+        co_await received_.update();
+    }
+    pending_changes_read_ = true;
+    configuration_.on_pending_changes_read();
+    pending_changes_merged_.notify_all();
+}
+
+Task<Result<void>> KeyRuntime::wait_for_pending_changes(SteadyTime deadline) {
+    bool in_time = true;
+    while (!pending_changes_read_ && in_time) in_time = co_await pending_changes_merged_.wait_until(context_.clock, deadline);
+    if (pending_changes_read_) co_return success();
+    co_return failure(ErrorCode::kUnavailable, "no quorum of protectors has said whether the other instance has left changes");
 }
 
 void KeyRuntime::follow() {
@@ -97,7 +122,7 @@ std::vector<validator::HealthCheck> KeyRuntime::checks() {
     std::vector<validator::HealthCheck> checks = follower_.checks();
     checks.push_back(worker_watch_.sample(context_.connections.nodes->spec().slot_duration()));
     watch_.add_checks(checks);
-    if (signer_.managed() != nullptr) signer_.managed()->add_check(checks);
+    if (signer_.managed() != nullptr) signer_.managed()->add_check(checks, context_.role->on_duty());
     if (!context_.settings.data_dir.empty()) checks.push_back(healthcheck::disk_check(context_.files.state()));
     return checks;
 }

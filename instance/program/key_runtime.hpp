@@ -27,6 +27,10 @@ public:
     Task<Result<void>> load(Extension& extension);
     // Ends the decryption of keystores, whose threads a cancellation does not reach.
     void cancel_load() { decrypting_.request_stop(); }
+    // After load(): starts exchanging unconfirmed changes through the protectors.
+    void read_pending_changes();
+    // Waits until the changes that were waiting there are merged. Fails at `deadline`.
+    Task<Result<void>> wait_for_pending_changes(SteadyTime deadline);
     // Starts following the sources of settings and the other instance's disabled keys.
     void follow();
 
@@ -58,8 +62,11 @@ private:
     LiveConfiguration configuration_;
     WorkerWatch worker_watch_{context_.clock, context_.workers};
     std::stop_source decrypting_;
+    bool pending_changes_read_{false};
+    Notifier pending_changes_merged_;
 
     [[nodiscard]] SignerStackDependencies signer_dependencies();
+    Task<void> merge_pending_changes();
     void apply_key_list();
     void on_configuration();
 };

@@ -17,6 +17,7 @@
 namespace holdfast::instance {
 
 constexpr Duration kStopTime = std::chrono::seconds{2};
+constexpr Duration kPendingChangesWait = std::chrono::seconds{3};
 constexpr Duration kExitTime = std::chrono::seconds{15};
 // Shorter than the delay of the problems that the disk can cause.
 constexpr Duration kDiskTestInterval = std::chrono::seconds{10};
@@ -86,8 +87,12 @@ Task<Result<void>> Program::start_and_run() {
     HOLDFAST_CO_TRY(loaded);
     duties_.create_nodes();
     if (settings.check) co_return co_await check_instance(context_, keys_, duties_, *extension_);
+    keys_.read_pending_changes();
+    const SteadyTime read_by = context_.clock.steady() + kPendingChangesWait;
     const Result<void> started = co_await start_duties();
     HOLDFAST_CO_TRY(started);
+    // Without a quorum the start goes on, and the first takeover waits instead.
+    co_await keys_.wait_for_pending_changes(read_by);
     start_failover();
     co_await context_.connections.engine->run();
     co_await failover_->driver().stop();
@@ -129,23 +134,25 @@ Task<Result<void>> Program::start_duties() {
 
 void Program::start_failover() {
     context_.begin_step("checking which instance is on duty");
-    const FailoverRuntime::Dependencies deps{.clock = context_.clock,
-                                             .settings = context_.settings,
-                                             .files = context_.files,
-                                             .http = *context_.cluster_http,
-                                             .background = context_.background,
-                                             .role = *context_.role,
-                                             .engine = *context_.connections.engine,
-                                             .nodes = *context_.connections.nodes,
-                                             .quorum = *context_.connections.quorum,
-                                             .configuration = keys_.configuration(),
-                                             .comparison = keys_.comparison(),
-                                             .evidence = evidence_,
-                                             .peer_report = monitoring_.peer_report(),
-                                             .metrics = monitoring_.ha_metrics(),
-                                             .notifications = context_.notifications,
-                                             .problems = monitoring_.problems(),
-                                             .managed = keys_.signer().managed()};
+    const FailoverRuntime::Dependencies deps{
+        .clock = context_.clock,
+        .settings = context_.settings,
+        .files = context_.files,
+        .http = *context_.cluster_http,
+        .background = context_.background,
+        .role = *context_.role,
+        .engine = *context_.connections.engine,
+        .nodes = *context_.connections.nodes,
+        .quorum = *context_.connections.quorum,
+        .configuration = keys_.configuration(),
+        .comparison = keys_.comparison(),
+        .evidence = evidence_,
+        .peer_report = monitoring_.peer_report(),
+        .metrics = monitoring_.ha_metrics(),
+        .notifications = context_.notifications,
+        .problems = monitoring_.problems(),
+        .managed = keys_.signer().managed(),
+        .before_duty = [this](SteadyTime deadline) { return keys_.wait_for_pending_changes(deadline); }};
     failover_ = std::make_unique<FailoverRuntime>(
         deps, [this] { return keys_.checks(); }, [this] { return find_needed_hosts(monitoring_.parts()); },
         duties_.maybe_cloned());

@@ -121,12 +121,17 @@ void LiveConfiguration::on_sources_changed() {
     if (connections_.engine != nullptr) connections_.engine->look_at_keys();
 }
 
+void LiveConfiguration::on_pending_changes_read() {
+    pending_changes_read_ = true;
+    update_proposers();
+}
+
 void LiveConfiguration::update_proposers() {
     if (connections_.engine == nullptr) return;
     duties::ProposerSettings proposers = registry_.proposers();
     const bool agrees = primary_fee_recipients_ &&
                         (primary_fee_recipients_->empty() || primary_fee_recipients_ == configuration_.fee_recipients);
-    proposers.prepare_on_duty_only = !agrees;
+    proposers.prepare_on_duty_only = !agrees || !pending_changes_read_;
     proposers.register_on_duty_only = !registrations_agree();
     connections_.engine->use_proposers(std::move(proposers));
 }

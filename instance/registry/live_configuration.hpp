@@ -37,6 +37,8 @@ public:
     Task<void> run(Clock& clock);
     // Keys may also have been enabled or disabled.
     void on_sources_changed();
+    // Until the changes that wait at the protectors are merged, a standby announces no fee recipient.
+    void on_pending_changes_read();
     void on_primary(const healthcheck::PolledAnswer& answer);
     void on_spec(const ethereum::ChainSpec& spec);
     // Cheap unless the schedule has changed.
@@ -64,6 +66,7 @@ private:
     std::optional<std::string> primary_fee_recipients_;  // its digest; none before the first poll, empty if unknown
     RegisteredValues polled_;                            // the primary's, at the latest poll; empty if that has failed
     std::size_t deferred_changes_{0};
+    bool pending_changes_read_{false};
     bool runs_{false};
     Notifier deferred_;
 

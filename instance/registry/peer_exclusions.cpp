@@ -60,7 +60,8 @@ PeerExclusions::PeerExclusions(Clock& clock, net::HttpClient& http, StateFiles& 
       on_change_{std::move(on_change)},
       file_{files, state_file(settings, duties::kPeerKeysSuffix)} {}
 
-Result<void> PeerExclusions::load() {
+Result<void> PeerExclusions::load(keymanager::Manager* manager) {
+    manager_ = manager;
     if (!file_.enabled()) return success();
     const Result<std::string> text = read_file(file_.path(), healthcheck::route::kPeerExcludedKeys.body_bytes_max);
     if (!text && text.error().code == ErrorCode::kNotFound) {
@@ -98,19 +99,42 @@ void PeerExclusions::update(healthcheck::Configuration& configuration) {
     configuration.excluded_count = ours.disabled.size() + ours.deleted.size();
     configuration.peer_excluded = digest_of_list(theirs);
     save();
+    if (manager_ == nullptr) return;
+    // A deletion that has a row is confirmed, or else halted at the protectors.
+    std::erase_if(ours.deleted, [this](const PublicKey& key) { return manager_->key_registry().find(key) != nullptr; });
+    published_ = duties::ExcludedKeys{std::move(ours.disabled), std::move(ours.deleted)};
+    publish();
 }
 
-Task<Result<void>> PeerExclusions::take(std::string json) {
+void PeerExclusions::publish() {
+    if (published_) manager_->publish_disabled_keys(render_excluded_keys(*published_), *published_ == duties::ExcludedKeys{});
+}
+
+void PeerExclusions::add(const std::string& json) {
     const Result<duties::ExcludedKeys> received = duties::parse_excluded_keys(json);
-    if (!received) co_return received.error();
-    duties::ExcludedKeys keys = updated_copy(registry_.peer_exclusions(), received.value());
-    if (keys == registry_.peer_exclusions() || !in_force(SafetyRule::kPeerExclusionsApply)) co_return success();
+    if (!received) return report("Cannot read the other instance's disabled keys: " + received.error().message);
+    duties::ExcludedKeys keys = registry_.peer_exclusions();
+    keys.disabled.insert(received.value().disabled.begin(), received.value().disabled.end());
+    keys.deleted.insert(received.value().deleted.begin(), received.value().deleted.end());
+    for (const PublicKey& key : received.value().disabled) keys.forgotten.erase(key);
+    apply(std::move(keys));
+}
+
+bool PeerExclusions::apply(duties::ExcludedKeys keys) {
+    if (keys == registry_.peer_exclusions() || !in_force(SafetyRule::kPeerExclusionsApply)) return false;
     log_info("The other instance has {} disabled and {} deleted keys; they do not sign here either", keys.disabled.size(),
              keys.deleted.size());
     log_disabled_keys(registry_.peer_exclusions(), keys);
     registry_.set_peer_exclusions(std::move(keys));
     on_change_();
     save();
+    return true;
+}
+
+Task<Result<void>> PeerExclusions::take(std::string json) {
+    const Result<duties::ExcludedKeys> received = duties::parse_excluded_keys(json);
+    if (!received) co_return received.error();
+    if (!apply(updated_copy(registry_.peer_exclusions(), received.value()))) co_return success();
     // The list applies in any case, and the writer reports a failure.
     co_await file_.flush(clock_.steady() + kExclusionsFlushTime);
     co_return success();

@@ -10,6 +10,7 @@
 
 #include "healthcheck/drift.hpp"
 #include "instance/config/settings.hpp"
+#include "instance/keymanager/manager.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/base/state_files.hpp"
 #include "shared/net/http_client.hpp"
@@ -23,7 +24,8 @@ public:
                    duties::ValidatorRegistry& registry, std::function<void()> on_change);
 
     // Puts the stored copy into the registry. Fails if the file exists but cannot be read. Blocks on the disk.
-    [[nodiscard]] Result<void> load();
+    // `manager` may be null, and must outlive every later call.
+    [[nodiscard]] Result<void> load(keymanager::Manager* manager);
     // Reads this instance's list from the registry, and sets the digests in `configuration`. Call it when the keys have been
     // loaded, and after every change.
     void update(healthcheck::Configuration& configuration);
@@ -31,6 +33,10 @@ public:
     [[nodiscard]] const std::string& own() const { return own_; }
     // Applies and stores the other instance's list.
     [[nodiscard]] Task<Result<void>> take(std::string json);
+    // Also gives this instance's list to key sync, so that it waits at the protectors until the other instance has it.
+    void publish();
+    // Adds the keys of such a list. It enables none: only take() does, which follows if the instances are in contact.
+    void add(const std::string& json);
 
     // Secondary only: call with each response of the primary, while run() is active.
     void on_primary(const healthcheck::Configuration& ours, const healthcheck::Configuration& primary);
@@ -44,9 +50,11 @@ private:
     duties::ValidatorRegistry& registry_;
     std::function<void()> on_change_;
     StateFile file_;
+    keymanager::Manager* manager_{nullptr};
     std::string own_;
-    std::set<PublicKey> ever_disabled_;          // here; stored as the copy's `enabled`
-    std::optional<duties::ExcludedKeys> saved_;  // empty until load() has succeeded
+    std::optional<duties::ExcludedKeys> published_;  // as of update()
+    std::set<PublicKey> ever_disabled_;              // here; stored as the copy's `enabled`
+    std::optional<duties::ExcludedKeys> saved_;      // empty until load() has succeeded
     bool must_fetch_{false};
     bool must_send_{false};
     SteadyTime send_at_{};
@@ -54,6 +62,8 @@ private:
     Notifier outdated_;
 
     [[nodiscard]] Task<Result<std::string>> request(std::string body);
+    // Returns whether the list has changed.
+    bool apply(duties::ExcludedKeys keys);
     void save();
     void report(const std::string& problem);
 };

@@ -132,6 +132,7 @@ keymanager::ManagerHooks ManagedKeys::manager_hooks() {
         hooks_.on_key_settings();
     };
     hooks.on_sources = hooks_.on_sources;
+    hooks.on_disabled_keys = hooks_.on_disabled_keys;
     hooks.effective = [this](const PublicKey& key) {
         return (key == keymanager::kDefaultsKey ? registry_.find_unnamed({}) : registry_.find(key)).settings;
     };
@@ -173,6 +174,7 @@ keymanager::ApiSources ManagedKeys::api_sources() {
         };
         return files_.reader().try_run(std::move(read));
     };
+    sources.deliver = [this] { return pending_.deliver(); };
     sources.sign_exit = [this](PublicKey key, std::optional<Epoch> epoch) { return sign_exit(key, epoch); };
     sources.find_share = [this](const PublicKey& key) -> std::optional<keymanager::ShareAndValidator> {
         const duties::ValidatorRegistry& registry = registry_;
@@ -219,7 +221,15 @@ Task<bool> ManagedKeys::synchronize() {
     co_return co_await manager_.wait_until_synchronized(clock_.steady() + kKeySyncPatience);
 }
 
-void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks) const {
+void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks, bool on_duty) const {
+    if (pending_.lacks_announced_changes()) {
+        checks.push_back({.id = health::Check::kKeymanager,
+                          .detail =
+                              "the other instance has changed settings that could not wait at the protectors, because they "
+                              "are too large or contain a URL",
+                          .problem = on_duty ? std::optional{health::ProblemCode::kChangesMissing} : std::nullopt});
+        return;
+    }
     std::string problem = manager_.unlisted_keystores();
     if (lacks_changes()) {
         problem =
@@ -229,10 +239,13 @@ void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks) const {
     // Also before the first change, which would not reach the other instance.
     if (problem.empty()) problem = key_sync_.refusal();
     if (problem.empty() && refused_by_primary_) problem = sync_problem_.why();
+    if (problem.empty()) problem = pending_.unreadable_message();
     if (problem.empty() && !in_use()) return;
     if (problem.empty() && in_pair() && manager_.unconfirmed_for() > kKeySyncPatience) {
         problem =
-            "the other instance has not confirmed the keys and settings of this one, and may use older ones after a takeover. "
+            std::string{"the other instance has not confirmed the keys and settings of this one"} +
+            (pending_.is_at_protectors(manager_.key_registry().changes()) ? ", so the settings wait at the protectors. "
+                                                                          : ", and may use older ones after a takeover. ") +
             "Start it, and check that the secondary reaches the primary's control port";
     }
     checks.push_back({health::Check::kKeymanager, problem.empty(), problem.empty() ? "no problems" : problem});
@@ -449,6 +462,7 @@ Task<void> ManagedKeys::sync_with_primary() {
             if (sync_problem_.on_success())
                 log_info("Keymanager API keys and settings are synchronised with the primary again");
         } else {
+            manager_.on_contact_lost();
             const bool unreachable = is_unavailable(read.error().code) || read.error().code == ErrorCode::kTimeout;
             // Warn only if the API is in use. An unreachable primary is reported elsewhere.
             if (in_use() && !unreachable && sync_problem_.on_failure(read.error().message, clock_.steady())) {

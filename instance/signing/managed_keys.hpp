@@ -37,8 +37,9 @@ struct ManagedKeysHooks {
     // Called when the set of keys, or a key's settings, have changed in registry.
     std::function<void()> on_keys;
     std::function<void()> on_settings;
-    std::function<void()> on_key_settings;  // instead of on_settings, if no default has changed
-    std::function<void()> on_sources;       // see keymanager::ManagerHooks
+    std::function<void()> on_key_settings;                     // instead of on_settings, if no default has changed
+    std::function<void()> on_sources;                          // see keymanager::ManagerHooks
+    std::function<void(const std::string&)> on_disabled_keys;  // likewise
     SignerHooks signers;
 };
 
@@ -71,9 +72,10 @@ public:
 
     [[nodiscard]] RemoteSigners remote_signers() const;
     // Adds the check "keymanager" if the API is in use.
-    void add_check(std::vector<validator::HealthCheck>& checks) const;
+    void add_check(std::vector<validator::HealthCheck>& checks, bool on_duty) const;
 
     [[nodiscard]] keymanager::Manager& manager() { return manager_; }
+    [[nodiscard]] keymanager::PendingChanges& pending() { return pending_; }
     // See keymanager::Manager.
     [[nodiscard]] const keymanager::StoredAlarms& stored_alarms() const { return manager_.key_registry().alarms(); }
     void share_fees(AnnouncedFees fees) { manager_.share_fees(std::move(fees)); }
@@ -110,8 +112,9 @@ private:
     keymanager::HttpProtectors protectors_;
     keymanager::Manager manager_;
     keymanager::KeySync key_sync_{manager_, settings_.pairing_secret};
+    keymanager::PendingChanges pending_{manager_, key_sync_, http_, *settings_.cluster};
     keymanager::Api api_;
-    keymanager::LocalApi local_api_{manager_, registry_, !settings_.cluster_node.empty()};
+    keymanager::LocalApi local_api_{manager_, pending_, registry_, !settings_.cluster_node.empty()};
     signing::LoadedKeys loaded_;  // held until attach()
     ManagedBackends backends_;
     LogThrottle sync_problem_;

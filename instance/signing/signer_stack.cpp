@@ -144,6 +144,7 @@ Task<Result<void>> SignerStack::load_managed() {
     hooks.on_settings = deps_.on_settings;
     hooks.on_key_settings = deps_.on_key_settings;
     hooks.on_sources = deps_.on_sources;
+    hooks.on_disabled_keys = deps_.on_disabled_keys;
     hooks.signers = signer_hooks();
     managed_ =
         std::make_unique<ManagedKeys>(deps_.executor, deps_.clock, deps_.settings, deps_.registry, deps_.cluster_http,

@@ -46,6 +46,7 @@ struct SignerStackDependencies {
     std::function<void()> on_settings;
     std::function<void()> on_key_settings;
     std::function<void()> on_sources;
+    std::function<void(const std::string&)> on_disabled_keys;
 };
 
 class SignerStack {

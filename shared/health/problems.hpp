@@ -103,6 +103,7 @@ enum class ProblemCode : std::uint8_t {
     kNoFeeRecipient,
     kUnsafeFeeRecipient,
     kKeysNotSynchronized,
+    kChangesMissing,
     kDataDirReadOnly,
     kFewerKeys,
     kStandbyNotReady,

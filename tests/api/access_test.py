@@ -66,7 +66,7 @@ KEYMANAGER_ROUTES = [
 ]
 PROTECTOR_ROUTES = {
     "instance": ["POST /v1/attestations", "POST /v1/attestations/preview", "POST /v1/blocks", "POST /v1/generations",
-                 "POST /v1/heartbeats", "GET /v1/heartbeats"],
+                 "POST /v1/heartbeats", "GET /v1/heartbeats", "POST /v1/sealed-messages"],
     "instance operator": ["POST /v1/halts", "POST /v1/halts/exchange", "POST /v1/disputes", "POST /v1/interchange",
                           "GET /v1/interchange", "GET /v1/links?member=p1&port=0"],
     "operator": ["DELETE /v1/halts", "POST /v1/validators", "POST /v1/resume", "POST /v1/complete", "POST /v1/check"],

@@ -66,6 +66,8 @@ def examples(daemon, generation=0, keys=range(900_000, 900_002)):
         Example("GET", "/v1/instances", None, cluster, None),
         Example("POST", "/v1/shutdowns", None, {**cluster, **body}, {"program": "member/p2"}),
         Example("GET", "/v1/shutdowns", None, cluster, None),
+        Example("POST", "/v1/sealed-messages", None, body, {"from": "primary", "message": {
+            "from": "primary", "id": "1", "pairing_key": "0x02", "to": "0x03", "sealed": "AAAA"}}),
         Example("POST", "/v1/halts", None, body, keys_request(daemon, [900_100])),
         Example("DELETE", "/v1/halts", None, body, keys_request(daemon, [900_100])),
         Example("POST", "/v1/halts/exchange", None, body, {**common, "digest": "0x" + 32 * "00", "records": []}),

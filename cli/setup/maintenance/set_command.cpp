@@ -37,7 +37,7 @@ constexpr const char* kSetExamples =
     "Changes reach both instances without a restart. Only --beacon-nodes, and --attestation-threshold on its own, apply to\n"
     "this machine's instance alone.\n"
     "\n"
-    "Exit codes: 0 done, 3 stored, but not confirmed by the other instance, or overridden for all validators,\n"
+    "Exit codes: 0 done, 3 stored, but neither at the other instance nor at the protectors, or overridden for all validators,\n"
     "1 failed, 2 usage error.\n";
 constexpr std::uint64_t kPlausibleGasLimitMin = 1'000'000;
 // The settings that this command changes, by the names of their options.

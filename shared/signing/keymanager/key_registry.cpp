@@ -521,7 +521,13 @@ std::vector<StoredRow> KeyRegistry::stored_rows(std::uint64_t after) const {
         text.object([&] { write(text); });
         rows.push_back({std::move(name), change, text.take()});
     };
-    add(std::string{kHeadRow}, changes_, [this](JsonWriter& text) { write_head(text); });
+    add(std::string{kHeadRow}, changes_, [this](JsonWriter& text) {
+        write_head(text);
+        // Only here, because the change numbers are not part of render().
+        text.decimal("confirmed", progress_.confirmed);
+        text.decimal("seen", progress_.seen);
+        text.member("partner_reads_protectors", progress_.reads_protectors);
+    });
     for (auto next = order_.upper_bound(after); next != order_.end(); ++next) {
         const RowId& id = next->second;
         if (id.kind == RowKind::kKey) {
@@ -563,6 +569,8 @@ Result<KeyRegistry> KeyRegistry::restore(std::vector<StoredRow> rows, const std:
     HOLDFAST_TRY(const Json::Value object, parse_object(head->content));
     KeyRegistry registry{owner};
     HOLDFAST_TRY(registry.read_head(object));
+    registry.progress_ = {number_in(object, "confirmed"), number_in(object, "seen"),
+                          bool_in(object, "partner_reads_protectors")};
     std::uint64_t latest = head->change;
     rows.erase(head);
     for (StoredRow& row : rows) {

@@ -90,6 +90,14 @@ struct PairingRecord {
     friend bool operator==(const PairingRecord&, const PairingRecord&) = default;
 };
 
+// How far key sync with the paired instance has come, in change numbers. It outlasts restarts.
+struct SyncProgress {
+    std::uint64_t confirmed{0};    // it has our changes up to this one
+    std::uint64_t seen{0};         // we have its changes up to this one
+    bool reads_protectors{false};  // its release fetches unconfirmed changes from the protectors
+    friend bool operator==(const SyncProgress&, const SyncProgress&) = default;
+};
+
 // A row of registry_database.hpp.
 struct StoredRow {
     std::string name{};       // kHeadRow, or the kind of row and its subject
@@ -135,7 +143,12 @@ public:
     bool merge(const StoredAlarms& alarms);
     void record_options(const AlarmOptions& options) { alarms_.record_options(options); }
     std::vector<std::string> apply_alarm_edits(bool synchronized);
-    void set_pairing(PairingRecord pairing) { pairing_ = std::move(pairing); }
+    // Another partner has confirmed nothing yet.
+    void set_pairing(PairingRecord pairing) {
+        if (pairing.keys != pairing_.keys) progress_ = {};
+        pairing_ = std::move(pairing);
+    }
+    void set_progress(const SyncProgress& progress) { progress_ = progress; }
     // Adds a replication partner. Returns false if it was already known.
     bool add_partner(const std::string& partner) { return partners_.insert(partner).second; }
 
@@ -156,6 +169,7 @@ public:
     [[nodiscard]] bool has_dropped_copy(const std::string& option) const;
     [[nodiscard]] const std::set<std::string>& partners() const { return partners_; }
     [[nodiscard]] const StoredAlarms& alarms() const { return alarms_; }
+    [[nodiscard]] const SyncProgress& progress() const { return progress_; }
     [[nodiscard]] const PairingRecord& pairing() const { return pairing_; }
 
     // The number of the latest change. The first is 1.
@@ -206,6 +220,7 @@ private:
     std::map<std::string, OwnSource> own_sources_;     // by option
     std::set<std::string> partners_;
     PairingRecord pairing_;
+    SyncProgress progress_;
     StoredAlarms alarms_;
     std::optional<signing::KeySettings> options_;
     std::set<Setting> absent_options_;        // built-in defaults in options_

@@ -30,6 +30,7 @@ constexpr const char* kApprovalFile = "approved-pairing-key";
 constexpr std::size_t kPairingFileBytesMax = 1024;
 // Part of the peer protocol.
 constexpr std::string_view kKeySyncDomain = "holdfast-key-sync-1";
+constexpr std::string_view kPendingChangesDomain = "holdfast-pending-changes-1";
 constexpr std::size_t kPointSize = 33;
 constexpr std::size_t kSaltSize = 32;
 // Each message has its own key.
@@ -51,11 +52,11 @@ std::string text_of_point(const ethereum::Secp256k1PublicKey& point) {
 
 // `direction` is the sender's public key followed by the recipient's, so that a message cannot be reflected.
 Result<ethereum::SecretKey> message_key(const ethereum::SecretKey& secret, const std::string& other,
-                                        const std::string& direction, std::span<const std::uint8_t> salt) {
+                                        const std::string& direction, std::span<const std::uint8_t> salt, SealPurpose purpose) {
     HOLDFAST_TRY(const ethereum::Secp256k1PublicKey point, point_of(other));
     Result<ethereum::Secp256k1PublicKey> shared = ethereum::secp256k1_shared_point(secret.view(), point);
     if (!shared) return shared.error();
-    std::string context = std::string{kKeySyncDomain} + direction;
+    std::string context = std::string{purpose == SealPurpose::kKeySync ? kKeySyncDomain : kPendingChangesDomain} + direction;
     context.append(salt.begin(), salt.end());
     ethereum::SecretKey key;
     HOLDFAST_ASSERT(HMAC(EVP_sha256(), shared.value().data(), ethereum::Secp256k1PublicKey::kSize,
@@ -99,20 +100,21 @@ Result<void> PairingKey::save(const std::filesystem::path& store, const char* na
 }
 
 // The salt, the ciphertext and the tag.
-Result<std::string> PairingKey::encrypt(const std::string& to, std::string_view message) const {
+Result<std::string> PairingKey::encrypt(const std::string& to, std::string_view message, SealPurpose purpose) const {
     std::vector<std::uint8_t> out(kSaltSize);
     HOLDFAST_ASSERT(RAND_bytes(out.data(), kSaltSize) == 1);
-    HOLDFAST_TRY(const ethereum::SecretKey key, message_key(secret_, to, public_key_ + to, out));
+    HOLDFAST_TRY(const ethereum::SecretKey key, message_key(secret_, to, public_key_ + to, out, purpose));
     const std::vector<std::uint8_t> encrypted = AesGcm{key.view(), kNonce}.encrypt(octets_of(message));
     out.insert(out.end(), encrypted.begin(), encrypted.end());
     return to_base64url(out);
 }
 
-Result<std::string> PairingKey::decrypt(const std::string& from, std::string_view encrypted) const {
+Result<std::string> PairingKey::decrypt(const std::string& from, std::string_view encrypted, SealPurpose purpose) const {
     const Error invalid = failure(ErrorCode::kMalformed, "the message was not encrypted with the sender's pairing key");
     std::vector<std::uint8_t> in = from_base64url(encrypted).value_or(std::vector<std::uint8_t>{});
     if (in.size() <= kSaltSize + AesGcm::kTagSize) return invalid;
-    HOLDFAST_TRY(const ethereum::SecretKey key, message_key(secret_, from, from + public_key_, std::span{in}.first(kSaltSize)));
+    HOLDFAST_TRY(const ethereum::SecretKey key,
+                 message_key(secret_, from, from + public_key_, std::span{in}.first(kSaltSize), purpose));
     std::string message(in.size() - kSaltSize - AesGcm::kTagSize, '\0');
     const std::span plaintext{reinterpret_cast<std::uint8_t*>(message.data()), message.size()};
     if (!AesGcm{key.view(), kNonce}.decrypt(std::span{in}.subspan(kSaltSize), plaintext)) return invalid;

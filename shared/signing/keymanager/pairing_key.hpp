@@ -3,6 +3,7 @@
 // Thread-safe; the functions that take a folder block on the disk.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <string_view>
@@ -17,6 +18,9 @@ inline constexpr const char* kPairingKeyFile = "pairing-key";
 // The secret of the approved key, while a growth's secondary has not paired. It is removed with the approval.
 inline constexpr const char* kInvitedKeyFile = "invited-pairing-key";
 
+// A message for one purpose does not open for another.
+enum class SealPurpose : std::uint8_t { kKeySync, kPendingChanges };
+
 class PairingKey {
 public:
     [[nodiscard]] static PairingKey generate();
@@ -28,9 +32,11 @@ public:
     [[nodiscard]] const std::string& public_key() const { return public_key_; }
 
     // Returns base64url. kMalformed if `to` is not a public pairing key.
-    [[nodiscard]] Result<std::string> encrypt(const std::string& to, std::string_view message) const;
+    [[nodiscard]] Result<std::string> encrypt(const std::string& to, std::string_view message,
+                                              SealPurpose purpose = SealPurpose::kKeySync) const;
     // kMalformed unless the owner of `from` has encrypted the message for this key.
-    [[nodiscard]] Result<std::string> decrypt(const std::string& from, std::string_view encrypted) const;
+    [[nodiscard]] Result<std::string> decrypt(const std::string& from, std::string_view encrypted,
+                                              SealPurpose purpose = SealPurpose::kKeySync) const;
 
 private:
     ethereum::SecretKey secret_;

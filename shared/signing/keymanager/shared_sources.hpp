@@ -22,6 +22,8 @@ namespace holdfast::keymanager {
 
 inline constexpr const char* kProposerSettingsSource = "proposer-settings";
 inline constexpr const char* kFeeRecipientSource = "fee-recipient-file";
+// The row with the keys that an instance has disabled, or removed from its list file. It only ever stops keys at the other one.
+inline constexpr const char* kDisabledKeysSource = "disabled-keys";
 inline constexpr std::array kSharedOptions{kProposerSettingsSource, kFeeRecipientSource};
 
 // One version of a source.

@@ -4,6 +4,7 @@ foreach(name absence backup builders unsafe_address quoted_text
         lasting_faults one pair grow grown_split removal other_clients sources witness routine intent interruption interrupted_clusters corrections reports diagnosis replaced leaving)
     holdfast_python_test(setup_${name} MODULE ${name}_test LABELS process cli TIMEOUT 900)
 endforeach()
+holdfast_python_test(setup_takeover_settings MODULE takeover_settings_test LABELS process cli TIMEOUT 900)
 # Each simulates a week.
 foreach(name interrupted_growth interrupted_replacement)
     holdfast_python_test(setup_${name} MODULE ${name}_test LABELS process cli TIMEOUT 1800)

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "instance/keymanager/pairing_secret.hpp"
+#include "instance/keymanager/pending_message.hpp"
 #include "shared/base/file.hpp"
 #include "tests/instance/keymanager/managed_instance.hpp"
 
@@ -90,6 +91,87 @@ TEST_F(KeySyncTest, AlarmsTravelEncrypted_AndTheLaterChangeOfEachWins) {
     EXPECT_EQ(primary.manager->files().load_alarms().values(), expected);
     EXPECT_EQ(secondary.manager->files().load_alarms().values(), expected);
     EXPECT_THAT(traffic, ::testing::Not(::testing::HasSubstr("secret")));
+}
+
+TEST_F(KeySyncTest, ASourceAppliesWhereTheOptionIsMissing_UntilItsInstanceRemovesIt) {
+    const auto received = [](const SyncedInstance& instance) {
+        const SourceRow* row = instance.manager->key_registry().received_source(kFeeRecipientSource);
+        return row == nullptr ? std::string{"none"} : *row->text;
+    };
+    ASSERT_TRUE(synchronise());
+    // The second version has an earlier modification time, as after a restore.
+    for (const auto& [text, date] : {std::pair{"first", env.clock.now()}, std::pair{"second", WallTime{}}}) {
+        const SourceVersion version = make_source_version(text, date);
+        primary.manager->follow_source(kFeeRecipientSource, &version);
+        ASSERT_TRUE(synchronise());
+        EXPECT_EQ(received(secondary), text);
+        EXPECT_EQ(received(primary), "none");
+    }
+    secondary.start();
+    secondary.manager->follow_source(kFeeRecipientSource, nullptr);
+    EXPECT_EQ(received(secondary), "second");
+    primary.start();
+    primary.manager->follow_source(kFeeRecipientSource, nullptr);
+    ASSERT_TRUE(synchronise());
+    EXPECT_EQ(received(secondary), "none");
+}
+
+TEST(SetupCopy, IsDroppedOnlyIfItIsUneditedAndTheOtherInstanceFollowsTheOriginal) {
+    using enum OwnSource::Role;
+    const auto role = [](const char* text, int modified, bool edited, const SourceRow* other) {
+        SourceVersion copy = make_source_version(text, WallTime{std::chrono::seconds{modified}});
+        copy.is_setup_copy = true;
+        copy.edited_after_setup = edited;
+        return classify_source(nullptr, copy, other).role;
+    };
+    const SourceRow original{.digest = make_source_version("new", {}).digest, .stamp = {2'000'000, "primary"}};
+    EXPECT_EQ(role("old", 1, false, nullptr), kCopy);
+    EXPECT_EQ(role("old", 1, false, &original), kDroppedCopy);
+    EXPECT_EQ(role("new", 3, false, &original), kDroppedCopy);
+    EXPECT_EQ(role("own", 3, false, &original), kOriginal);
+    EXPECT_EQ(role("own", 1, true, &original), kOriginal);
+}
+
+TEST_F(KeySyncTest, ConfirmationsSurviveRestarts) {
+    set(primary, Setting::kFeeRecipient, {kEarlier});
+    for (int i = 0; i < 2; ++i) ASSERT_TRUE(synchronise());
+    ASSERT_TRUE(env.run(primary.manager->set_setting(key_of(1), Setting::kFeeRecipient, {kLater})));
+    primary.start();
+    const KeyRegistry& registry = primary.manager->key_registry();
+    EXPECT_THAT(registry.since(registry.progress().confirmed, "", SIZE_MAX).choices,
+                ::testing::ElementsAre(::testing::Key(key_of(1))));
+}
+
+TEST_F(KeySyncTest, APendingMessageHasNoUrl_AndDisabledKeysAndFeeRecipientsComeFirst) {
+    KeyRegistry registry{"primary"};
+    signing::KeySettings settings{kLater, 1};
+    settings.builder_config.emplace().builders = {signing::builder_at("https://builder.test").value()};
+    registry.choose(key_of(0), Setting::kGasLimit, settings, {});
+    registry.choose(key_of(1), Setting::kFeeRecipient, settings, {});
+    registry.publish(kDisabledKeysSource, make_source_version("keys", {}));
+    const PendingMessage small = parse_pending(render_pending(registry.since(0, "", SIZE_MAX), 500).json).value();
+    EXPECT_FALSE(small.complete);
+    EXPECT_EQ(small.changes.sources.size(), 1U);
+    EXPECT_THAT(small.changes.choices, ::testing::ElementsAre(::testing::Key(key_of(1))));
+    EXPECT_TRUE(render_pending(registry.since(0, "", SIZE_MAX)).complete);
+
+    registry.choose(key_of(1), Setting::kBuilderConfig, settings, {});
+    const PendingText text = render_pending(registry.since(0, "", SIZE_MAX));
+    EXPECT_FALSE(text.complete);
+    EXPECT_THAT(text.json, ::testing::Not(::testing::HasSubstr("builder.test")));
+    secondary.manager->merge_pending("primary", parse_pending(text.json).value().changes);
+    EXPECT_EQ(secondary.manager->key_registry().choice(key_of(1)), signing::KeySettings{kLater});
+    secondary.manager->merge_pending("primary", registry.since(0, "", SIZE_MAX));
+    EXPECT_EQ(secondary.manager->key_registry().choice(key_of(1)), registry.choice(key_of(1))) << "the whole row completes it";
+    EXPECT_FALSE(secondary.manager->has_partner());
+}
+
+TEST(PairingKeys, AMessageOpensOnlyForItsPurpose) {
+    const PairingKey sender = PairingKey::generate();
+    const PairingKey recipient = PairingKey::generate();
+    const std::string sealed = sender.encrypt(recipient.public_key(), "text", SealPurpose::kPendingChanges).value();
+    EXPECT_TRUE(recipient.decrypt(sender.public_key(), sealed, SealPurpose::kPendingChanges));
+    EXPECT_FALSE(recipient.decrypt(sender.public_key(), sealed, SealPurpose::kKeySync));
 }
 
 TEST_F(KeySyncTest, WhileNothingCanBeSaved_SettingsAndDeletionsTakeEffectButAreNotConfirmed) {
