@@ -6,6 +6,7 @@ import shutil
 import signal
 
 from harness import clock
+from harness.processes import wait_until
 from harness.scrypt_keystores import backup_password
 from installed_pair import BOTH, HOSTS, NEW, POOL, PairTest
 from intent import can_decrypt
@@ -136,8 +137,8 @@ class Settings(SmallPair):
         clock.sleep(3)
         primary = self.machines["primary"]
         primary.stop("primary")
-        self.machines["secondary"].holdfast("set", "--fee-recipient", NEW, code=3)
-        self.assertIn("has not confirmed", self.failing("secondary")["keymanager"])
+        self.machines["secondary"].holdfast("set", "--fee-recipient", NEW)
+        wait_until(lambda: "has not confirmed" in self.failing("secondary").get("keymanager", ""), 15, "the check to fail")
         primary.write("primary.toml", "".join("  " + line.replace('"', "'") for line in primary.read("primary.toml").splitlines(True)), "utf-16")
         primary.holdfast("set", "--beacon-nodes", self.chain.nodes[1])
         self.restart("primary")

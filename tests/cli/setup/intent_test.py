@@ -50,7 +50,7 @@ class DrawnOperations(PairTest):
         name, other = self.draw.sample(BOTH, 2)
         self.machines[other].stop(other, signal.SIGKILL)
         address = self.intent.defaults["fee_recipient"] = next(self.addresses)
-        self.assertIn("has not confirmed", self.machines[name].holdfast("set", "--fee-recipient", address, code=3))
+        self.assertIn("at the protectors", self.machines[name].holdfast("set", "--fee-recipient", address))
         self.restart(other)
 
     def edit_default(self):

@@ -472,4 +472,4 @@ class LateArchives(ReplacementTest):
         stored = pathlib.Path(self.machines["secondary"].path("var/lib/holdfast/secondary/keymanager/primary.followed.json"))
         self.assertEqual(json.loads(stored.read_text())["partner"], {"proposer-settings": str(self.followed)})
         stored.unlink()
-        self.assertIn("gets only a copy", self.create_archive())
+        self.assertIn("If the old one followed a file that changes", self.create_archive())

@@ -176,7 +176,7 @@ class Settings(PairTest):
         self.assert_blocks_pay(NEW, changed=False)
 
         # The primary gets what it has missed, and its unchanged file does not undo that.
-        self.assertIn("the other instance has not confirmed", secondary.holdfast("set", "--fee-recipient", POOL, code=3))
+        self.assertIn("at the protectors", secondary.holdfast("set", "--fee-recipient", POOL))
         self.start("primary")
         self.instance("primary", "failback")
         self.assert_blocks_pay(POOL)
@@ -309,7 +309,10 @@ class LostMachines(PairTest):
         self.install()
         self.wait_verdict("primary", "Failover", "ready")
         self.machines["secondary"].stop("secondary", signal.SIGKILL)
-        self.assertIn("has not confirmed", self.machines["primary"].holdfast("set", "--fee-recipient", NEW, code=3))
+        self.assertIn("Stored at this instance, and at the protectors", self.machines["primary"].holdfast("set", "--fee-recipient", NEW))
+        for name in ("secondary", "witness"):
+            self.machines[name].stop("protector")
+        self.assertIn("has not confirmed", self.machines["primary"].holdfast("set", "--fee-recipient", POOL, code=3))
 
     def test_rejoin_and_replace(self):
         self.install()
