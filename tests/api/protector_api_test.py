@@ -292,7 +292,7 @@ class BadInput(DaemonTest):
         """Each member of each request left out, named otherwise, doubled or given another value."""
         dice = random.Random(5)
         for example in examples(self.daemon):
-            if example.value is None or example.target == "/v1/interchange":
+            if example.value is None or example.target in ("/v1/interchange", "/v1/sealed-messages"):
                 continue
             for broken in broken_values(example.value, dice):
                 body = json.dumps(broken).encode()
@@ -305,6 +305,20 @@ class BadInput(DaemonTest):
             for body in (b"", b"null", b"[]", b"{}", text[:-1], text + b"x", doubled):
                 with self.subTest(call=example[:2], body=body[:600]):
                     self.daemon.call(example.method, example.target, example.headers, body, expect=400)
+
+    def test_broken_sealed_messages(self):
+        """Their fields are optional or opaque, so not every change breaks them."""
+        path, headers = "/v1/sealed-messages", {"content-type": "application/json"}
+        message = {"from": "primary", "id": "1", "pairing_key": "0x02", "to": "0x03", "sealed": "AAAA"}
+        broken = [{**message, "from": "secondary"}, {**message, "id": "1" * 129}]
+        for name in message:
+            broken += [{key: value for key, value in message.items() if key != name}, {**message, name: 7}]
+        requests = [{"from": "primary", "message": one} for one in broken]
+        for request in (*requests, {}, [], {"from": "a b"}, {"from": "primary", "surplus": "1"}, {"from": "primary", "known": ["1"] * 65}):
+            with self.subTest(request=request):
+                self.daemon.call("POST", path, headers, json.dumps(request).encode(), expect=400)
+        self.daemon.post(path, {"from": "primary", "message": message})
+        self.assertEqual(self.daemon.post(path, {"from": "secondary"})["messages"], [message])
 
     def test_broken_octets(self):
         vote, data = octets.Vote(1, 2, root(3)), octet_data(attestation_data(EPOCH))
