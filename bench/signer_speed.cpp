@@ -306,7 +306,7 @@ private:
             const std::string text = post("", body);
             const double took = client_.ask({text}).front();
             const std::string& answer = client_.answer(0);
-            must(answer.find("\"error\"") == std::string::npos, "not signed: " + answer.substr(0, 1000));
+            must(!answer.contains("\"error\""), "not signed: " + answer.substr(0, 1000));
             times.emplace_back(keys_.size(), took);
         }
         all_slots(times);

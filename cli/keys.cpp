@@ -8,7 +8,7 @@ void add_key(const std::string& text, std::vector<PublicKey>& keys, Problems& pr
     const auto key = parse_hex<PublicKey>(text);
     if (key) {
         keys.push_back(key.value());
-    } else if (text.starts_with("0x") && text.find("..") != std::string::npos && text.size() < 2 * PublicKey::kSize) {
+    } else if (text.starts_with("0x") && text.contains("..") && text.size() < 2 * PublicKey::kSize) {
         problems.push_back("'" + text +
                            "' is an abbreviated public key: give all 96 digits. `holdfast protection halts` lists the halted "
                            "keys in full, and `holdfast keys list --json` the installed ones");

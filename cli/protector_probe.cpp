@@ -8,7 +8,7 @@ namespace holdfast::cli {
 bool is_about_certificates(const protection::MemberResult& result) {
     if (result.ok || result.status != 0) return false;
     const std::string& reason = result.connection_problem;
-    return reason.find("alert") != std::string::npos || reason.find("certificate") != std::string::npos;
+    return reason.contains("alert") || reason.contains("certificate");
 }
 
 std::vector<ProtectorProbe> probe_protectors(const Connection& connection) {

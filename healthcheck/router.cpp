@@ -28,7 +28,7 @@ bool matches_path(const Route& route, std::string_view path) {
 }
 
 bool matches_method(const Route& route, const std::string& method) {
-    return (" " + std::string{route.methods} + ",").find(" " + method + ",") != std::string::npos;
+    return (" " + std::string{route.methods} + ",").contains(" " + method + ",");
 }
 
 bool has_json_body(const RoutedRequest& request) {

@@ -372,7 +372,7 @@ std::string_view type_of(const Json::Value& request) {
 
 bool may_have_payload(std::string_view body) {
     constexpr std::string_view kName = "execution_payload_envelope";
-    return body.find(kName) != std::string_view::npos;
+    return body.contains(kName);
 }
 
 signing::Urgency urgency_of(const SigningRequest& request, Slot now) {

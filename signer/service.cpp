@@ -62,7 +62,7 @@ net::HttpResponse to_response(const Outcome& outcome, bool wants_json) {
 
 bool wants_json(const net::ServerRequest& request) {
     const std::string accept = lower(net::find_header(request.message.headers, "accept").value_or(std::string_view{}));
-    return accept.find("application/json") != std::string_view::npos || accept.find("*/*") != std::string_view::npos;
+    return accept.contains("application/json") || accept.contains("*/*");
 }
 
 // A cross-site page can make a browser send any content type except JSON without a preflight request. Browsers identify such

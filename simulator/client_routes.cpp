@@ -81,15 +81,13 @@ constexpr JsonOnlyRoute kJsonOnly[] = {
 
 bool lacks(const Build& build, std::string_view path_or_topic) {
     return std::ranges::any_of(kRouteRules, [&](const RouteRule& line) {
-        return line.client == build.client && build.release < line.since &&
-               path_or_topic.find(line.part) != std::string_view::npos;
+        return line.client == build.client && build.release < line.since && path_or_topic.contains(line.part);
     });
 }
 
 bool responds_json_only(const Build& build, std::string_view path) {
-    return std::ranges::any_of(kJsonOnly, [&](const JsonOnlyRoute& line) {
-        return line.client == build.client && path.find(line.part) != std::string_view::npos;
-    });
+    return std::ranges::any_of(
+        kJsonOnly, [&](const JsonOnlyRoute& line) { return line.client == build.client && path.contains(line.part); });
 }
 
 // Consensys/teku 90ed09b PostAttestationsV2.java; grandinetech/grandine bc5c0db http_api/src/standard.rs; ChainSafe/lodestar

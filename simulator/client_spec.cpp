@@ -54,7 +54,7 @@ std::string spec_for_client(const std::string& body, const Build& build, bool fu
     Json::Value& values = spec["data"];
     for (const std::string& name : values.getMemberNames()) {
         for (const SpecValueRule& line : kSpecValueRules) {
-            if (line.client == build.client && build.release < line.release && name.find(line.part) != std::string::npos)
+            if (line.client == build.client && build.release < line.release && name.contains(line.part))
                 values.removeMember(name);
         }
     }

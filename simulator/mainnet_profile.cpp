@@ -91,7 +91,7 @@ std::uint64_t block_import_ms(const ChainConfig& config, Slot slot, std::size_t 
 
 std::uint64_t api_latency_ms(const ChainConfig& config, std::string_view path, Random& random) {
     constexpr double kSigma = 1.46;  // the 99th percentile is 300 ms
-    const auto has = [path](std::string_view part) { return path.find(part) != std::string_view::npos; };
+    const auto has = [path](std::string_view part) { return path.contains(part); };
     std::uint64_t ms = log_normal(random, 10, kSigma);
     if (has("/validator/duties/") || has("/validator/blocks/") || path.ends_with("/validators")) ms += 300;
     if (has("/rewards/")) ms += 5000;

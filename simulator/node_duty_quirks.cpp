@@ -28,13 +28,11 @@ std::optional<HttpResponse> Node::duties_of_make(const net::ServerRequest& reque
     const auto epoch = parse_decimal(parts.back());
     if (!requested || !epoch) return std::nullopt;
     const Epoch gloas = world_.chain.config().gloas_epoch;
-    const bool at_gloas =
-        request.path.find("/ptc/") != std::string::npos && Epoch{epoch.value()} == gloas && current_epoch() < gloas;
+    const bool at_gloas = request.path.contains("/ptc/") && Epoch{epoch.value()} == gloas && current_epoch() < gloas;
     if (at_gloas && manners_.of(Quirk::kDutiesAtGloas) == 400)
         return net::make_error(400, "PTC duties are not available before Gloas");
     const Duration epoch_time = world_.time.slot() * static_cast<std::int64_t>(config().slots_per_epoch);
-    const bool early =
-        request.path.find("/attester/") != std::string::npos && world_.clock.now() < world_.time.genesis() - epoch_time;
+    const bool early = request.path.contains("/attester/") && world_.clock.now() < world_.time.genesis() - epoch_time;
     if (early && manners_.of(Quirk::kLongBeforeGenesis) > 0)
         return net::make_error(manners_.of(Quirk::kLongBeforeGenesis), "Cannot get duties for epoch more than one ahead");
     if (requested.value().empty() && manners_.of(Quirk::kEmptyValidatorList) != 200) return std::nullopt;

@@ -25,7 +25,7 @@ bool takes_messages(const std::string& path) {
 bool is_ignored(std::string_view fault) {
     constexpr std::string_view kReasons[] = {"future",        "too old",   "unknown head block",
                                              "unknown block", "has begun", "not of the current slot"};
-    return std::ranges::any_of(kReasons, [fault](std::string_view reason) { return fault.find(reason) != std::string::npos; });
+    return std::ranges::any_of(kReasons, [fault](std::string_view reason) { return fault.contains(reason); });
 }
 
 }  // namespace

@@ -44,7 +44,7 @@ std::uint64_t Node::latency_ms(const net::ServerRequest& request) {
     std::uint64_t ms = faults_.latency_ms;
     if (faults_.latency_max_ms > ms) ms += latencies_.below(faults_.latency_max_ms - ms);
     for (const auto& [part, extra] : faults_.path_latency_ms) {
-        if (request.path.find(part) != std::string::npos) ms += extra;
+        if (request.path.contains(part)) ms += extra;
     }
     if (!config().realistic()) return ms;
     if (config().mainnet) ms += api_latency_ms(config(), request.path, latencies_);
@@ -74,7 +74,7 @@ bool Node::gets_builder_block(Slot slot) const {
 
 std::optional<net::HttpResponse> Node::refusal(const net::ServerRequest& request) const {
     const std::string& path = request.path;
-    const auto has = [&path](std::string_view part) { return path.find(part) != std::string::npos; };
+    const auto has = [&path](std::string_view part) { return path.contains(part); };
     const bool publishes = path.ends_with("/pool/attestations") || path.ends_with("blocks");
     const bool asks_duty = has("/validator/duties/") || has("/validator/blocks/") || has("attestation_data") ||
                            has("/aggregate_attestation") || has("/sync_committee_contribution");

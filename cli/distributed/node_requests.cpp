@@ -97,7 +97,7 @@ Result<distributed::TestSignatures> request_test_signatures(const TransportSetti
         const Result<net::HttpResponse> response = run_task(loop, loop.http->send(std::move(request), deadline));
         if (response && response.value().ok()) return distributed::parse_test_signatures(response.value().body);
         const std::string problem = response ? protection::response_message(response.value()) : response.error().message;
-        if (problems.find(problem) == std::string::npos) problems.append(problems.empty() ? "" : "; ").append(problem);
+        if (!problems.contains(problem)) problems.append(problems.empty() ? "" : "; ").append(problem);
     }
     return failure(ErrorCode::kUnavailable, "this node cannot collect the partial signatures: " + problems);
 }

@@ -94,7 +94,7 @@ std::string full_key(const std::string& text, const std::set<PublicKey>& install
         }
     }
     const auto matches = [&text](const PublicKey& key) { return to_short_hex(key) == text; };
-    if (text.find("..") == std::string::npos || std::ranges::count_if(installed, matches) != 1) return text;
+    if (!text.contains("..") || std::ranges::count_if(installed, matches) != 1) return text;
     return to_hex(*std::ranges::find_if(installed, matches));
 }
 

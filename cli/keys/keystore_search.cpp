@@ -24,7 +24,7 @@ void examine_key_file(const fs::path& file, KeystoreSearch& found) {
     if (text) std::erase(text.value(), '\0');
     if (!text && text.error().code == ErrorCode::kIo) found.unreadable.push_back(file);
     // Web3Signer's type file-raw holds an unencrypted key.
-    if (!text || text.value().find(yaml ? "file-raw" : R"("crypto")") == std::string::npos) return;
+    if (!text || !text.value().contains(yaml ? "file-raw" : R"("crypto")")) return;
     std::optional<PublicKey> key = signing::look_at_json(text.value()).named;
     if (const auto named = parse_hex<PublicKey>(file.parent_path().filename().string()); named && !key) key = named.value();
     found.files.push_back({file, key});

@@ -33,8 +33,7 @@ bool is_service_address(std::string_view value) {
 }
 
 bool is_service_variable(std::string_view variable) {
-    return variable.find("_SERVICE_") != std::string_view::npos || variable.find("_PORT_") != std::string_view::npos ||
-           variable == "HOLDFAST_PORT";
+    return variable.contains("_SERVICE_") || variable.contains("_PORT_") || variable == "HOLDFAST_PORT";
 }
 
 bool is_path_option(const OptionInfo& option) {

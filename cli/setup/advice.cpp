@@ -55,7 +55,7 @@ std::string next_steps(const Layout& layout, const std::string& instance) {
     std::string text = std::string{kNextStepsHeading} + "\n  Your validators:  " + holdfast + " validators" + socket +
                        "\n  Status:           " + holdfast + " status" + socket + "\n" + check;
     const std::string address = status_page_address(layout, instance);
-    if (address.find(':') == std::string::npos) return text;
+    if (!address.contains(':')) return text;
     text += "  Status page:      http://" + address + "/\n";
     if (!address.starts_with("127.")) return text;
     return text + "                    from another computer, first: ssh -L " + address.substr(address.rfind(':') + 1) + ":" +

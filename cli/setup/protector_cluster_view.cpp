@@ -64,7 +64,7 @@ std::string ProtectorClusterView::describe_unavailable(const std::vector<Protect
         if (state == "rejoining") state = "syncing slashing protection, for up to two epochs";
         text += (text.empty() ? "" : ", ") + probe.member + " at " + cluster_.member(probe.member)->url + " (" + state + ")";
         const std::string machine = healthcheck::MachineNames{cluster_}.machine_of(probe.member);
-        if (cluster_.member(probe.member)->url.find(machine) == std::string::npos) text += " on " + machine;
+        if (!cluster_.member(probe.member)->url.contains(machine)) text += " on " + machine;
     }
     return text;
 }

@@ -58,7 +58,7 @@ Result<void> fill_bundle(const ClusterFolder& cluster, const fs::path& folder, c
     return write_private_file((folder / "machine.toml").string(), bundle.plan.render());
 }
 
-bool is_v6(const std::string& host) { return host.find(':') != std::string::npos; }
+bool is_v6(const std::string& host) { return host.contains(':'); }
 
 std::string with_port(const std::string& host, std::uint64_t port) {
     return (is_v6(host) ? "[" + host + "]" : host) + ":" + std::to_string(port);

@@ -332,7 +332,7 @@ private:
         if (!cluster || keeps_keys) return success();
         const net::TlsFiles files = protection::own_files((ours / "cluster.toml").string(), plan_.protector, {});
         for (const ProtectorProbe& probe : probe_protectors(cluster.value(), files)) {
-            if (probe.problem.find(net::kReplacedMachine) == std::string::npos) continue;
+            if (!probe.problem.contains(net::kReplacedMachine)) continue;
             return failure(ErrorCode::kRefused,
                            probe.member + " refuses the keys in " + options_.archive +
                                ", because their machine was replaced. Install the latest archive, or create one with `holdfast "

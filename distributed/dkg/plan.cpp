@@ -184,7 +184,7 @@ Result<ethereum::Secp256k1PublicKey> check_identity(const Participant& participa
         const auto certificate_info = net::look_at_certificate(participant.link.certificate);
         if (!certificate_info) return identity_error(participant, "certificate: " + certificate_info.error().message);
         // A quote would end the TOML string when the plan is rendered again.
-        if (participant.link.certificate.find('\'') != std::string::npos)
+        if (participant.link.certificate.contains('\''))
             return identity_error(participant, "its certificate must not contain a single quote");
         if (certificate_info.value().signs_others)
             return identity_error(participant, "its certificate must not be a CA certificate");

@@ -231,7 +231,7 @@ Problems check_nodes(std::span<const ClusterNode> nodes, const ClusterLock& lock
 
 std::vector<net::Endpoint> where_to_listen(const ClusterNode& own) {
     const std::string host = net::host_of(own.urls.front());
-    if (own.tls()) return {{host.find(':') == std::string::npos ? "0.0.0.0" : "::", net::port_of(own.urls.front())}};
+    if (own.tls()) return {{!host.contains(':') ? "0.0.0.0" : "::", net::port_of(own.urls.front())}};
     std::vector<net::Endpoint> all;
     for (const std::string& url : own.urls) {
         const std::string address = net::host_of(url);

@@ -27,7 +27,7 @@ Result<void> check_own_certificate(const ClusterNode& own, const std::string& fi
 // Windows editors may save text as UTF-16. Our parser accepts that, but OpenSSL reads the certificates from the raw file.
 Result<void> check_readable_by_tls(const std::string& file) {
     HOLDFAST_TRY(const std::string raw, read_file(file, kNodesFileBytesMax));
-    if (raw.find("-----BEGIN CERTIFICATE-----") != std::string::npos) return success();
+    if (raw.contains("-----BEGIN CERTIFICATE-----")) return success();
     return failure(ErrorCode::kInvalidArgument,
                    file + ": the certificates cannot be loaded in this encoding: save it as UTF-8");
 }

@@ -122,8 +122,7 @@ Task<net::Reply> ClientApi::handle(net::ServerRequest request) {
         co_return stream;
     }
     // Signed messages must go through the handlers above and never be proxied: a partial signature is invalid to a beacon node.
-    const bool in_pool =
-        request.path.find("/pool/") != std::string::npos && !request.path.ends_with("/bls_to_execution_changes");
+    const bool in_pool = request.path.contains("/pool/") && !request.path.ends_with("/bls_to_execution_changes");
     const bool signs = request.message.method == "POST" &&
                        (in_pool || request.path.ends_with("/blocks") || request.path.ends_with("/blinded_blocks") ||
                         request.path.ends_with("_and_proofs"));

@@ -26,7 +26,7 @@ inline net::HttpResponse no_consensus(Slot slot, const char* what) {
 inline std::optional<net::HttpResponse> refuse_body(const net::ServerRequest& request, const Result<Json::Value>& body) {
     constexpr int kUnsupportedMediaType = 415;
     const auto type = net::find_header(request.message.headers, "content-type");
-    if (type && type->find("octet-stream") != std::string_view::npos)
+    if (type && type->contains("octet-stream"))
         return net::make_error(kUnsupportedMediaType, "only JSON is supported for this endpoint");
     if (!body) return net::make_error(400, "expected a JSON array: " + body.error().message);
     if (!body.value().isArray()) return net::make_error(400, "expected a JSON array");

@@ -15,7 +15,7 @@ namespace {
 
 bool sends_ssz(const net::ServerRequest& request) {
     const auto type = net::find_header(request.message.headers, "content-type");
-    return type && type->find("octet-stream") != std::string_view::npos;
+    return type && type->contains("octet-stream");
 }
 
 std::vector<std::uint8_t> body_of(const net::ServerRequest& request) {

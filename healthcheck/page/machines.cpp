@@ -13,7 +13,7 @@ bool has_layout_of_setup(const protection::Cluster& cluster, std::string_view pr
     for (const protection::ClusterMember& member : cluster.members) {
         const std::string host = net::host_of(member.url);
         // A host that is named after its protector is a container of its own.
-        if (host == member.name || host.find("protector") != std::string::npos) return false;
+        if (host == member.name || host.contains("protector")) return false;
         if (!hosts.insert(host).second || member.name != "p" + std::to_string(hosts.size())) return false;
     }
     if (hosts.size() < 2 || hosts.size() > 4) return false;

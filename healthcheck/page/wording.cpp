@@ -31,7 +31,7 @@ std::string within_sentence(std::string text) {
 
 std::string title_of(const page::Problem& problem) {
     const std::string what = within_sentence(problem.what);
-    if ((what + problem.advice).find(problem.machine) != std::string::npos) return problem.what;
+    if ((what + problem.advice).contains(problem.machine)) return problem.what;
     return "On " + problem.machine + ", " + what;
 }
 

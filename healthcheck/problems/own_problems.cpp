@@ -66,7 +66,7 @@ void append_sentence(std::string& text, const std::string& more) { text += (text
 // The error of a request already has the URL.
 std::string describe_node(const beacon::NodeState& node) {
     const std::string url = net::redact(node.url);
-    return node.detail.find(url) == std::string::npos ? url + ": " + node.detail : node.detail;
+    return !node.detail.contains(url) ? url + ": " + node.detail : node.detail;
 }
 
 std::string describe_node_faults(std::span<const beacon::NodeState> nodes) {

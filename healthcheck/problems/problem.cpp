@@ -21,7 +21,7 @@ std::string fill_in(std::string_view text, const Problem& problem) {
 
 std::string with_machine(std::string_view text, const Problem& problem) {
     std::string filled = fill_in(text, problem);
-    if (problem.machine.empty() || text.find("{machine}") != std::string_view::npos) return filled;
+    if (problem.machine.empty() || text.contains("{machine}")) return filled;
     // The link between the two is on neither.
     if (problem.code == health::ProblemCode::kLinkDown) return filled;
     return "On " + problem.machine + ", " + within_sentence(std::move(filled));

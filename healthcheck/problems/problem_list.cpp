@@ -66,10 +66,10 @@ void merge_equal_problems(const StatusDocument& status, std::vector<Problem>& pr
         const health::Component component = row_of(problem.code).component;
         const bool is_of_installation = component == health::Component::kQuorum || is_advisory(problem);
         if (first->machine != problem.machine) first->machine = is_of_installation ? "" : kBothMachines;
-        if (first->detail.find(problem.detail) == std::string::npos && component == health::Component::kSplit)
+        if (!first->detail.contains(problem.detail) && component == health::Component::kSplit)
             first->detail += "; " + problem.detail;
         // Without a role in it, the id names this instance's check.
-        if (id_of(problem).find('/') == std::string::npos) first->id = problem.id;
+        if (!id_of(problem).contains('/')) first->id = problem.id;
         first->effect = std::max(first->effect, problem.effect);
         first->failing = first->failing || problem.failing;
         // The nearer deadline is the one to name.

@@ -125,7 +125,7 @@ Result<net::Header> read_login(const std::string& file) {
     HOLDFAST_TRY(const std::string content, read_text_file(file, kSecretBytesMax));
     const std::string login = trimmed(content);
     const bool one_line = login.find_first_of("\r\n") == std::string::npos;
-    if (login.find(':') == std::string::npos || !one_line) {
+    if (!login.contains(':') || !one_line) {
         return failure(ErrorCode::kInvalidArgument, file + " must contain one line with NAME:PASSWORD");
     }
     return net::Header{"authorization", "Basic " + to_base64(login)};

@@ -91,7 +91,7 @@ Result<void> read_report_selection(const net::ServerRequest& request, PeriodQuer
     const std::optional<std::string> list = request.parameter("validators");
     const bool posted = request.message.method == "POST";
     // A list that cannot be decoded must not select all validators.
-    if (!list && !posted && ("&" + request.query).find("&validators=") == std::string::npos) return success();
+    if (!list && !posted && !("&" + request.query).contains("&validators=")) return success();
     ValidatorSelection& selection = query.selection.emplace();
     if (posted) {
         HOLDFAST_TRY(const std::vector<std::string> ids, validators_in_body(request.message.body));

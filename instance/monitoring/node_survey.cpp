@@ -114,7 +114,7 @@ private:
         if (plan_.options.builders) {
             const Result<void> registered = co_await node_.register_validators(none_, until());
             // Prysm checks first that it has a builder.
-            if (!registered && registered.error().message.find("registration request is empty") != std::string::npos) co_return;
+            if (!registered && registered.error().message.contains("registration request is empty")) co_return;
             note(Ability::kBuilders, registered);
         }
     }

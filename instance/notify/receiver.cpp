@@ -74,7 +74,7 @@ bool continues_character(char byte) { return (static_cast<unsigned char>(byte) &
 std::string for_discord(const std::string& text) {
     std::string safe;
     for (const char c : text) {
-        const bool marks = std::string_view{"\\*_~`|>#[<"}.find(c) != std::string_view::npos;
+        const bool marks = std::string_view{"\\*_~`|>#[<"}.contains(c);
         if (safe.size() + 2 > kDiscordMax && !continues_character(c)) return safe + "…";
         if (marks) safe += '\\';
         safe += c;

@@ -21,7 +21,7 @@ using page::Html;
 std::string list_href(const ListQuery& query, std::size_t page_number) {
     std::string href = "validators";
     const auto add = [&href](std::string_view name, std::string_view value) {
-        href.append(href.find('?') == std::string::npos ? "?" : "&").append(name).append("=").append(value);
+        href.append(!href.contains('?') ? "?" : "&").append(name).append("=").append(value);
     };
     if (!query.search.empty()) add("q", net::query_encode(query.search));
     if (query.group) add("status", to_string(*query.group));
@@ -227,7 +227,7 @@ page::Content validator_list_page(const ListQuery& query, const Result<ListResul
     html.element("footer", {}, [&] {
         html.text("Reload the page to update it. Also available as ");
         const std::string href = list_href(query, query.page);
-        html.element("a", {{"href", href + (href.find('?') == std::string::npos ? "?" : "&") + "form=json"}}, "JSON");
+        html.element("a", {{"href", href + (!href.contains('?') ? "?" : "&") + "form=json"}}, "JSON");
         html.text(" and from the command holdfast validators.");
     });
     page::PageStatus status = page::PageStatus::kGood;

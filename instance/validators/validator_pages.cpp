@@ -33,7 +33,7 @@ Result<void> read_count(const net::ServerRequest& request, const std::string& na
 Result<void> read_list_query(const net::ServerRequest& request, ListQuery& query) {
     constexpr std::size_t kPageMax = 1'000'000;
     const std::optional<std::string> search = request.parameter("q");
-    if (!search && (request.query.starts_with("q=") || request.query.find("&q=") != std::string::npos)) {
+    if (!search && (request.query.starts_with("q=") || request.query.contains("&q="))) {
         return failure(ErrorCode::kInvalidArgument, "q has an invalid percent escape");
     }
     HOLDFAST_TRY(query.set_search(search.value_or("")));

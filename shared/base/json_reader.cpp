@@ -204,7 +204,7 @@ void JsonReader::array(const std::function<void()>& on_item) {
 std::string_view JsonReader::until_quote(const char* first) {
     const std::string_view rest = text_.substr(parser_->offset_of(first));
     const std::string_view content = rest.substr(0, rest.find('"'));
-    if (content.find('\\') == std::string_view::npos) return content;
+    if (!content.contains('\\')) return content;
     fail("expected a string without escapes");
     return {};
 }
@@ -219,8 +219,7 @@ std::string_view JsonReader::plain_string() {
 }
 
 std::string JsonReader::string() {
-    if (!is_string() || parser_->next->raw_json_token().find('\\') == std::string_view::npos)
-        return std::string{plain_string()};
+    if (!is_string() || !parser_->next->raw_json_token().contains('\\')) return std::string{plain_string()};
     std::string_view value;
     if (parser_->take().get_string().get(value) != simdjson::SUCCESS) fail("invalid escape sequence in a string");
     return std::string{value};

@@ -39,7 +39,7 @@ bool has_invalid_name(std::string_view rest) {
     const std::size_t first = rest.find_first_not_of(" \t");
     if (first == std::string_view::npos) return false;
     constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-\"']";
-    return kAllowed.find(rest[first]) == std::string_view::npos;
+    return !kAllowed.contains(rest[first]);
 }
 
 bool is_non_ascii_byte(char c) { return static_cast<unsigned char>(c) >= 0x80; }
@@ -66,7 +66,7 @@ std::optional<std::size_t> find_non_ascii_after_backslash(std::string_view strin
 class TomlContext {
 public:
     void advance(char c) {
-        const bool ends_value = std::string_view{" \t\r\n,]}"}.find(c) != std::string_view::npos;
+        const bool ends_value = std::string_view{" \t\r\n,]}"}.contains(c);
         if (in_bare_value_ && !ends_value) return;
         in_bare_value_ = false;
         if (!in_value_ && c == '=') {
@@ -108,7 +108,7 @@ std::optional<TextPosition> find_misplaced_toml_character(std::string_view text)
         const std::string_view token = text.substr(at, end + 1 - at);
         if (token.starts_with(R"(""")")) {
             if (const auto offset = find_non_ascii_after_backslash(token)) return position_of(text, at + *offset);
-        } else if (!token.starts_with("'''") && token.find('\n') != std::string_view::npos) {
+        } else if (!token.starts_with("'''") && token.contains('\n')) {
             return std::nullopt;  // toml++ stops at the unterminated string and reports it
         }
         at = end;

@@ -113,7 +113,7 @@ Result<std::string> password_in(std::string content) {
 }
 
 std::string password_encoding_advice(std::string_view password) {
-    const bool is_text = is_utf8(password) && password.find('\0') == std::string_view::npos;
+    const bool is_text = is_utf8(password) && !password.contains('\0');
     return is_text ? "" : "; the password file is not UTF-8 text: save it as UTF-8";
 }
 

@@ -35,7 +35,7 @@ long whole_ms(Duration duration) { return std::max<long>(1, std::chrono::ceil<st
 
 bool is_ip_address(const std::string& host) {
     in_addr parsed{};
-    return host.find(':') != std::string::npos || ::inet_pton(AF_INET, host.c_str(), &parsed) == 1;
+    return host.contains(':') || ::inet_pton(AF_INET, host.c_str(), &parsed) == 1;
 }
 
 bool is_closed_by_peer(curl_socket_t socket) {
@@ -53,7 +53,7 @@ std::string name_to_resolve(std::string_view url, const HttpClientOptions& optio
     if (!options.unix_socket.empty()) return {};
     const std::string host = lower(host_of(url));
     const bool local = host == "localhost" || host.ends_with(".localhost");
-    return local || is_ip_address(host) || host.find('%') != std::string::npos ? std::string{} : host;
+    return local || is_ip_address(host) || host.contains('%') ? std::string{} : host;
 }
 
 Duration connect_limit(std::string_view url, const HttpClientOptions& options) {

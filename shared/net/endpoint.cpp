@@ -12,7 +12,7 @@ namespace holdfast::net {
 bool Endpoint::is_loopback() const { return address.starts_with("127.") || address == "::1"; }
 
 std::string Endpoint::text() const {
-    const bool v6 = address.find(':') != std::string::npos;
+    const bool v6 = address.contains(':');
     return (v6 ? "[" + address + "]" : address) + ":" + std::to_string(port);
 }
 
@@ -23,7 +23,7 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
     const bool v6 = host.size() > 2 && host.front() == '[' && host.back() == ']';
     if (v6) host = host.substr(1, host.size() - 2);
     // An IPv6 address without brackets is accepted, because it is unambiguous here.
-    const bool has_colon = host.find(':') != std::string_view::npos;
+    const bool has_colon = host.contains(':');
     const char* const letters = has_colon ? "0123456789abcdefABCDEF:." : "0123456789.";
     const std::string_view digits = v6 && has_colon ? host.substr(0, host.find('%')) : host;  // without a zone: "%eth0"
     in6_addr parsed{};                                                                        // large enough for both families

@@ -86,7 +86,7 @@ NameCache::Lookup NameCache::look_up(const std::string& host) {
         std::array<char, NI_MAXHOST> text{};
         if (::getnameinfo(one->ai_addr, one->ai_addrlen, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) != 0) continue;
         const std::string address{text.data()};
-        if (address.find('%') != std::string::npos) continue;
+        if (address.contains('%')) continue;
         if (!lookup.addresses.empty()) lookup.addresses += ',';
         lookup.addresses += one->ai_family == AF_INET6 ? "[" + address + "]" : address;
     }

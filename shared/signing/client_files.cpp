@@ -234,7 +234,7 @@ LighthouseKeys read_lighthouse_file(const fs::path& file) {
 SignerKeys read_web3signer_file(const fs::path& file) {
     SignerKeys all;
     const Result<std::string> text = read_nonempty_file(file);
-    const auto mentions = [&text](const char* name) { return text && text.value().find(name) != std::string::npos; };
+    const auto mentions = [&text](const char* name) { return text && text.value().contains(name); };
     // Syntax errors in unrelated YAML files are ignored.
     if (!mentions("type")) return all;
     const Result<std::vector<Json::Value>> documents = parse_yaml(text.value());

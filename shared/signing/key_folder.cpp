@@ -43,8 +43,7 @@ bool is_uuid(const std::string& name) {
 
 // An EIP-3076 file, whose JSON tree could take gigabytes.
 bool is_interchange(std::string_view text) {
-    return text.find(R"("interchange_format_version")") != std::string_view::npos &&
-           text.find(R"("crypto")") == std::string_view::npos;
+    return text.contains(R"("interchange_format_version")") && !text.contains(R"("crypto")");
 }
 
 struct Listing {
@@ -125,7 +124,7 @@ bool is_not_text(const Result<std::string>& text) { return !text && text.error()
 // Only its name can identify an empty file.
 std::string empty_file_problem(const fs::path& file, std::string_view content) {
     const std::string name = lower(file.filename().string());
-    if (!is_blank(content) || name.starts_with('.') || name.find("proposer") == std::string::npos) return {};
+    if (!is_blank(content) || name.starts_with('.') || !name.contains("proposer")) return {};
     return file.string() + " is empty, so the keys' fee recipients are unknown: restore or remove it";
 }
 
@@ -139,7 +138,7 @@ FileContent classify_other_file(const fs::path& file) {
     Result<std::string> text = read_text_file(file.string(), kKeyFileBytesMax);
     if (!text) return {};
     const WipedText content{std::move(text).value()};
-    const auto mentions = [&content](const char* field) { return content.text().find(field) != std::string::npos; };
+    const auto mentions = [&content](const char* field) { return content.text().contains(field); };
     if (!mentions(R"("crypto")") || !mentions(R"("checksum")")) return {};
     return {FileContent::Kind::kMisnamed, look_at_json(content.text())};
 }
@@ -373,8 +372,7 @@ private:
         if (const std::string problem = empty_file_problem(file, content); !problem.empty())
             return problems_.push_back(problem);
         if (is_blank(content)) return skip("empty file", shown(file));
-        const bool has_key =
-            content.find("keystoreFile") != std::string::npos || content.find("privateKey") != std::string::npos;
+        const bool has_key = content.contains("keystoreFile") || content.contains("privateKey");
         if (!read && has_key) return problems_.push_back(read.error().message);
         SignerKeys all = read_web3signer_file(file);
         std::ranges::move(all.problems, std::back_inserter(problems_));

@@ -218,7 +218,7 @@ private:
     void visit(const std::string& name, const Json::Value& value, bool is_outside, bool allows_keys = false) {
         const std::string text = value.isString() ? value.asString() : "";
         const std::string letters = letters_of(name);
-        const bool named_so = value.isString() && letters.find("feerec") != std::string::npos && !letters.starts_with("strict");
+        const bool named_so = value.isString() && letters.contains("feerec") && !letters.starts_with("strict");
         const std::optional<PublicKey> key = key_in(text);
         if (key_in(name) || (key && !allows_keys && !(is_outside && config_.by_key.contains(*key)))) {
             return blame(name, value, "this public key has no effect; list keys directly under proposer_config");
@@ -239,7 +239,7 @@ private:
     // For a field that holds an address. `letters` are those of its name.
     [[nodiscard]] bool is_annotation(const std::string& letters, bool is_outside) const {
         constexpr std::array kPaymentWords{"fee", "recip", "coinbase", "etherbase", "beneficiary", "reward", "pay"};
-        const auto has = [&letters](const char* word) { return letters.find(word) != std::string::npos; };
+        const auto has = [&letters](const char* word) { return letters.contains(word); };
         if (has_fee_recipient_ || has("withdraw")) return true;
         return !is_outside && letters != "address" && std::ranges::none_of(kPaymentWords, has);
     }
@@ -290,7 +290,7 @@ bool is_json(std::string_view text) {
 
 // A field name is quoted in JSON and starts a line in YAML.
 bool has_member(std::string_view text, const std::string& name) {
-    if (is_json(text)) return text.find('"' + name + '"') != std::string_view::npos;
+    if (is_json(text)) return text.contains('"' + name + '"');
     for (std::size_t at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
         const std::size_t before = text.substr(0, at).find_last_not_of(" \"'");
         const std::size_t after = text.find_first_not_of(" \"'", at + name.size());

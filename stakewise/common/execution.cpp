@@ -113,7 +113,7 @@ bool mentions_rate_limit(std::string text) {
                                                         "request rate", "request limit", "request count", "per second",
                                                         "capacity",     "quota",         "throttl"};
     std::ranges::transform(text, text.begin(), [](unsigned char letter) { return static_cast<char>(std::tolower(letter)); });
-    return std::ranges::any_of(kPhrases, [&text](std::string_view phrase) { return text.find(phrase) != std::string::npos; });
+    return std::ranges::any_of(kPhrases, [&text](std::string_view phrase) { return text.contains(phrase); });
 }
 
 // Returns the `result` field. kUnavailable: a rate limit or overload; kRefused: any other error of the node.

@@ -469,7 +469,7 @@ Task<Result<stakewise::Octets>> Chain::call_at_head(Address contract, std::uint3
 Task<Result<Address>> Chain::address_from(Address vault, std::uint32_t selector) {
     const Result<stakewise::Octets> output = co_await call_at_head(vault, selector);
     // An account returns nothing, and another contract reverts.
-    if (!output && output.error().message.find("revert") == std::string::npos) co_return output.error();
+    if (!output && !output.error().message.contains("revert")) co_return output.error();
     if (!output || output.value().size() != Root::size())
         co_return failure(ErrorCode::kNotFound, to_hex(vault) + " is not a vault with a validators manager");
     Address address;

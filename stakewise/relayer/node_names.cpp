@@ -41,7 +41,7 @@ Result<NodeNames> NodeNames::parse(std::string_view text) {
         while (!cluster.empty() && std::isspace(static_cast<unsigned char>(cluster.back())) != 0) cluster.pop_back();
         const Result<std::uint64_t> index = parse_decimal(index_text);
         if (!index || password.empty()) return wrong("must contain a share index, a name, and a password or -");
-        if (name.size() > kWordMax || password.size() > kWordMax || name.find(':') != std::string::npos)
+        if (name.size() > kWordMax || password.size() > kWordMax || name.contains(':'))
             return wrong("has a name or password that is too long, or a name with a colon");
         const bool open = password == "-";
         const Entry entry{name, open ? "" : basic_header(name, password)};

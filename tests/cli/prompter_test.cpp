@@ -76,7 +76,7 @@ TEST_F(PrompterTest, APasswordIsNotEchoed) {
     user.join();
     type("seen\n");
     std::array<char, 100> buffer{};
-    while (shown.find("seen") == std::string::npos) {
+    while (!shown.contains("seen")) {
         const ssize_t count = ::read(typist, buffer.data(), buffer.size());
         ASSERT_GT(count, 0);
         shown.append(buffer.data(), static_cast<std::size_t>(count));

@@ -40,7 +40,7 @@ bool ipfs_block(std::string_view block) {
     const std::string name = "b" + base32("\x01\x70\x12\x20" + as_text(ethereum::sha256(as_octets(block))));
     require(!relayer::open_ipfs_block(name, std::string{block} + "x"), "another block was accepted for the CID");
     const Result<std::string> file = relayer::open_ipfs_block(name, block);
-    require(!file || block.find(file.value()) != std::string_view::npos, "the file is not part of its block");
+    require(!file || block.contains(file.value()), "the file is not part of its block");
     return accepted(file);
 }
 
@@ -64,7 +64,7 @@ public:
     bool synced{false};  // except to the probe's, which then show a synced node at block 1
 
     Task<Result<net::HttpResponse>> send(net::HttpRequest request, SteadyTime /*deadline*/) override {
-        const auto calls = [&](const char* method) { return synced && request.body.find(method) != std::string::npos; };
+        const auto calls = [&](const char* method) { return synced && request.body.contains(method); };
         std::string text = body;
         if (calls("eth_chainId") || calls("eth_syncing")) text = R"({"result":"0x0"})";
         if (calls("eth_getBlockByNumber")) text = R"({"result":{"number":"0x1","timestamp":"0x6553f100"}})";

@@ -115,7 +115,7 @@ bool run_endurance(std::uint64_t hours, std::ostream& out) {
     const std::string text = run_scenario(
         scenario, [&](const Recording& recording) { return report(scenario, recording, *meter); }, options);
     out << "Peaks in each seventh of " << hours << " hours:\n" << text << '\n';
-    return text.find("FAILED") == std::string::npos && !text.starts_with("crash");
+    return !text.contains("FAILED") && !text.starts_with("crash");
 }
 
 }  // namespace holdfast::world

@@ -243,7 +243,7 @@ bool parse_action(const std::string& word, Scenario& scenario) {
 }
 
 bool parse_word(const std::string& word, Scenario& scenario) {
-    if (word.find('=') != std::string::npos) return parse_setting(word, scenario);
+    if (word.contains('=')) return parse_setting(word, scenario);
     return word.starts_with(kActionPrefix) ? parse_action(word.substr(kActionPrefix.size()), scenario)
                                            : parse_fault(word, scenario);
 }

@@ -23,7 +23,7 @@ bool is_loopback(const std::string& host) { return net::is_loopback_host(host) |
 Server server_at(const std::string& url, const DeployedInstance& instance) {
     std::string host = net::host_of(url);
     if (is_loopback(host)) host = is_loopback(instance.host) ? "127.0.0.1" : instance.host;
-    const std::string shown = host.find(':') == std::string::npos ? host : "[" + host + "]";
+    const std::string shown = !host.contains(':') ? host : "[" + host + "]";
     return {host, shown + ":" + std::to_string(net::port_of(url))};
 }
 

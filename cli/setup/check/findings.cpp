@@ -50,7 +50,7 @@ std::string Findings::last_line() const {
         if (finding.is_warning) warnings += (count++ == 0 ? "" : "; ") + summary_of(finding.what);
     }
     const std::size_t failures = failure_count();
-    const std::string result = failures == 0 ? summary_ : count_text(failures, "problem") + " found.";
+    std::string result = failures == 0 ? summary_ : count_text(failures, "problem") + " found.";
     if (count == 0 && result.empty()) return has_listed_problems_ ? "Nothing has failed." : "No problems found.";
     if (count == 0) return result;
     return (result.empty() ? "Nothing has failed, but note " : result + " Also note ") + count_text(count, "warning") + ": " +

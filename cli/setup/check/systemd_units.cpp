@@ -156,7 +156,7 @@ std::vector<std::string> SystemdUnit::lines_of(const std::string& path) const {
     std::error_code error;
     if (!fs::is_regular_file(file, error) || fs::file_size(file, error) > kBytesMax) return {};
     const Result<std::string> text = read_file(file.string(), kBytesMax);
-    if (!text || text.value().find('\0') != std::string::npos) return {};
+    if (!text || text.value().contains('\0')) return {};
     std::istringstream stream{text.value()};
     std::vector<std::string> lines;
     bool continued = false;

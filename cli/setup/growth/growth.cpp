@@ -299,7 +299,7 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
     HOLDFAST_TRY(renew_own(plan));
     HOLDFAST_TRY(const std::vector<SetupBundle> bundles, pack(plan, protection::render_cluster(clusters.middle)));
     const std::uint64_t port = net::port_of(first.members.front().url);
-    const bool v6 = plan.hosts.primary.find(':') != std::string::npos;
+    const bool v6 = plan.hosts.primary.contains(':');
     HOLDFAST_TRY(
         set_value_in(layout_.file_of("protector"), "listen", toml_text((v6 ? "[::]:" : "0.0.0.0:") + std::to_string(port))));
     // Takes effect at the primary's next start.

@@ -77,7 +77,7 @@ Result<std::string> find_unknown_protectors(const Layout& layout, const Protecto
                                ".\n  2. Repeat this command in a terminal, and confirm that the databases are erased");
         }
         // An overloaded server responds with the same status code.
-        const bool has_none = probe.waits_to_rejoin && probe.problem.find(protection::kStateStarting) != std::string::npos;
+        const bool has_none = probe.waits_to_rejoin && probe.problem.contains(protection::kStateStarting);
         if (i > 1 && !has_none) unknown += (unknown.empty() ? "" : " and ") + name;
     }
     return unknown;

@@ -17,7 +17,7 @@ namespace holdfast::cli {
 namespace {
 
 net::Endpoint on_all_interfaces(const std::string& url) {
-    return {net::host_of(url).find(':') == std::string::npos ? "0.0.0.0" : "::", net::port_of(url)};
+    return {!net::host_of(url).contains(':') ? "0.0.0.0" : "::", net::port_of(url)};
 }
 
 Task<net::Reply> record_arrival(bool& arrived) {

@@ -95,7 +95,7 @@ bool is_running(pid_t process, const std::string& word) {
     if (::waitpid(process, nullptr, WNOHANG) == 0) return true;
     std::ifstream file{"/proc/" + std::to_string(process) + "/cmdline", std::ios::binary};
     const std::string words{std::istreambuf_iterator<char>{file}, {}};
-    return words.find(word) != std::string::npos;
+    return words.contains(word);
 }
 
 pid_t find_program(const std::string& config) {
@@ -105,8 +105,7 @@ pid_t find_program(const std::string& config) {
         const Result<std::uint64_t> number = parse_decimal(entry->path().filename().string());
         std::string words;
         if (number) std::getline(std::ifstream{entry->path() / "cmdline", std::ios::binary}, words);
-        if (words.find(arguments) != std::string::npos && words.find("--check") == std::string::npos)
-            return static_cast<pid_t>(number.value());
+        if (words.contains(arguments) && !words.contains("--check")) return static_cast<pid_t>(number.value());
     }
     return 0;
 }

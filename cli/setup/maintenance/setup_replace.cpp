@@ -415,7 +415,7 @@ Result<void> replace_and_grow_over_ssh(ReplaceOptions options, Growth& growth, c
     HOLDFAST_TRY(const protection::Cluster cluster,
                  with_address(last, machine, options.address.empty() ? machine.host : options.address));
     for (std::string& destination : options.ssh.destinations) {
-        if (destination.find('=') == std::string::npos) destination.insert(0, name + "=");
+        if (!destination.contains('=')) destination.insert(0, name + "=");
     }
     const auto pack = [&] { return growth.replace(name, options.address); };
     const GrowthPlan plan{.hosts = pair_hosts_of(cluster), .replaced = machine.plan.protector};

@@ -90,7 +90,7 @@ std::vector<std::string> PipedProcess::exchange() {
 }
 
 bool PipedProcess::take_prompt(std::string_view prompt) {
-    if (unfinished_line_.find(prompt) == std::string::npos) return false;
+    if (!unfinished_line_.contains(prompt)) return false;
     unfinished_line_.clear();
     return true;
 }

@@ -35,7 +35,7 @@ constexpr const char* kReceiverCommand =
 
 // ssh has one exit code for all its failures. Repeating a refused login could get this machine blocked.
 bool is_refused_login(const std::string& line) {
-    return line.find("Permission denied") != std::string::npos || line.find("Host key verification") != std::string::npos;
+    return line.contains("Permission denied") || line.contains("Host key verification");
 }
 
 }  // namespace

@@ -70,7 +70,7 @@ bool is_ssh_destination(std::string_view text) {
                text.find_first_not_of(":0123456789", end + 1) == std::string_view::npos;
     }
     // Outside a URL, ssh would take HOST:PORT for a host name.
-    const bool has_port = text.find(':') != std::string_view::npos && text.find(':') == text.rfind(':');
+    const bool has_port = text.contains(':') && text.find(':') == text.rfind(':');
     return is_ssh_name(text, ":") && (is_url || !has_port);
 }
 
@@ -87,7 +87,7 @@ Result<Argv> ssh_command(const std::string& destination, const std::string& remo
                                                     reason.substr(0, reason.find_first_of("\r\n")) +
                                                     "); install openssh-client, or correct your ssh configuration");
     }
-    const bool is_strict = !may_prompt || settings.value().output.find("stricthostkeychecking true") != std::string::npos;
+    const bool is_strict = !may_prompt || settings.value().output.contains("stricthostkeychecking true");
     argv.emplace_back(is_strict ? "-oStrictHostKeyChecking=yes" : "-oStrictHostKeyChecking=ask");
     if (!may_prompt) argv.emplace_back("-oBatchMode=yes");
     // A shared connection may have been opened without a check of the host key.

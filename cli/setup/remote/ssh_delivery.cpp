@@ -69,7 +69,7 @@ Result<std::vector<std::string>> SshOptions::destinations_of(const std::vector<S
     for (const SetupBundle& machine : machines) {
         const auto given = std::ranges::find_if(destinations, [&](const std::string& entry) {
             return entry.starts_with(machine.name() + "=") || entry.starts_with(machine.plan.protector + "=") ||
-                   (machines.size() == 1 && entry.find('=') == std::string::npos);
+                   (machines.size() == 1 && !entry.contains('='));
         });
         if (given != destinations.end()) ++used;
         chosen.push_back(given == destinations.end() ? machine.host : given->substr(given->find('=') + 1));

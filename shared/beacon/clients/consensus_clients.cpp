@@ -50,8 +50,7 @@ ConsensusClient identify_client(std::string_view version) {
     // The version number and the platform follow the first slash.
     std::string word{version.substr(0, version.find('/'))};
     std::ranges::transform(word, word.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-    const auto* found = std::ranges::find_if(
-        kClients, [&word](const ClientEntry& entry) { return word.find(entry.word) != std::string::npos; });
+    const auto* found = std::ranges::find_if(kClients, [&word](const ClientEntry& entry) { return word.contains(entry.word); });
     return found == kClients.end() ? ConsensusClient::kUnknown : found->client;
 }
 

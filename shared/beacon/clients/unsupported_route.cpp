@@ -10,7 +10,7 @@ bool is_unsupported_route(int status, std::string_view message) {
         case 501:  // route without an implementation: Nimbus, Grandine
             return true;
         // Lighthouse tries every route, and reports the version mismatch of another route in preference to "not found".
-        case 400: return message.find("Unsupported endpoint version") != std::string_view::npos;
+        case 400: return message.contains("Unsupported endpoint version");
         default: return false;
     }
 }

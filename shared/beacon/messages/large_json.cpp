@@ -30,7 +30,7 @@ Result<T> typed_field(const LargeValue& object, const char* name, std::string_vi
 Json::Value string_node(std::string_view text) {
     constexpr std::size_t kLongBytes = 1024;
     // simdjson terminates each string with NUL, and a StaticString ends at the first one.
-    const bool borrow = text.size() >= kLongBytes && text.find('\0') == std::string_view::npos;
+    const bool borrow = text.size() >= kLongBytes && !text.contains('\0');
     return borrow ? Json::Value{Json::StaticString{text.data()}} : Json::Value{text.data(), text.data() + text.size()};
 }
 

@@ -28,7 +28,7 @@ Task<void> probe_link(std::shared_ptr<LinkRound> round, std::size_t index, Stead
     if (!response) {
         link.problem = without_context(response.error());
         link.refused = response.error().code == ErrorCode::kNobodyThere;
-    } else if (response.value().status == 403 && response.value().body.find(net::kReplacedMachine) != std::string::npos) {
+    } else if (response.value().status == 403 && response.value().body.contains(net::kReplacedMachine)) {
         link.problem = "its certificate " + std::string{net::kReplacedMachine};
     }
 }

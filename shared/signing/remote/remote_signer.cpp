@@ -95,7 +95,7 @@ Error RemoteSigner::status_error(const net::HttpResponse& response) const {
     if (response.status == kRefusedByRule) code = ErrorCode::kRefused;
     if (response.status == kNotFound) code = ErrorCode::kNotFound;
     std::string text = "status " + std::to_string(response.status) + (description.empty() ? "" : ": " + description);
-    if (response.status == kForbidden && description.find("Host not authorized") != std::string::npos) {
+    if (response.status == kForbidden && description.contains("Host not authorized")) {
         text += "; add the URL's host to Web3Signer's --http-host-allowlist";
     }
     return Error{code, std::move(text), response.status};

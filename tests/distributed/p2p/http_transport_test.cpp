@@ -196,8 +196,7 @@ TEST_F(HttpTransports, MalformedRequest_IsDiscardedAndCounted) {
     request.url = url(kMessagesPath);
     request.body = "nonsense";
     EXPECT_EQ(send(request).value().status, 204);
-    EXPECT_TRUE(
-        run_until([&] { return peer.metrics.render().find("holdfast_node_requests_refused_total 1") != std::string::npos; }));
+    EXPECT_TRUE(run_until([&] { return peer.metrics.render().contains("holdfast_node_requests_refused_total 1"); }));
     EXPECT_EQ(get("/").value().status, 404);
     EXPECT_EQ(get(kMessagesPath).value().status, 405);
     EXPECT_EQ(parse_nodes_view(get(kNodesPath).value().body).value().threshold, 3U);
@@ -307,7 +306,7 @@ TEST_F(HttpTransports, UnreadyPeer_IsSkippedAsLeaderAndDoesNotCount) {
     peers[3].transport->set_generation(0);
     const std::map<std::size_t, std::string> expected{{1, "too few usable beacon nodes"}, {3, "not on duty"}};
     EXPECT_TRUE(run_until([&] { return observer.unavailable() == expected && observer.suspects().size() == 3; }));
-    EXPECT_TRUE(run_until([this] { return peers[0].metrics.render().find("can_sign{node=\"1\"} 0") != std::string::npos; }));
+    EXPECT_TRUE(run_until([this] { return peers[0].metrics.render().contains("can_sign{node=\"1\"} 0"); }));
     peers[1].transport->set_readiness({});
     EXPECT_TRUE(run_until([&] { return observer.suspects() == std::set<std::size_t>{2, 3}; }));
 }

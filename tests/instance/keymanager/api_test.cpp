@@ -52,7 +52,7 @@ struct ApiTest : ::testing::Test {
         net::ServerRequest request;
         request.message = {method, path, std::move(headers), body};
         request.path = path.substr(0, path.find('?'));
-        request.query = path.find('?') == std::string::npos ? "" : path.substr(path.find('?') + 1);
+        request.query = !path.contains('?') ? "" : path.substr(path.find('?') + 1);
         return std::get<net::HttpResponse>(env.run(api->answer(std::move(request))));
     }
     static std::string of(std::uint64_t key, const std::string& what) {
@@ -133,7 +133,7 @@ TEST_F(ApiTest, Import_AcceptsSlashingProtectionInEveryForm) {
         EXPECT_EQ(response.status, 200);
         EXPECT_THAT(response.body, HasSubstr("{\"data\":[{\"status\":\"imported\"")) << form;
         // Only the first key is in the history.
-        EXPECT_EQ(response.body.find("warning") != std::string::npos, form == history) << form;
+        EXPECT_EQ(response.body.contains("warning"), form == history) << form;
     }
     EXPECT_EQ(env.protectors.records.at(key_of(1)).attestation->target, Epoch{990});
 }

@@ -115,9 +115,8 @@ Task<HttpResponse> Middleware::forward(HttpRequest request) {
 Task<HttpResponse> Middleware::proxy(std::size_t node, HttpRequest request) {
     request.url = rename_keys(std::move(request.url), validator_keys_);
     request.body = rename_keys(std::move(request.body), validator_keys_);
-    const bool proposers = request.url.find("/duties/proposer/") != std::string::npos;
-    const bool block = request.url.find("/beacon/blocks/") != std::string::npos ||
-                       request.url.find("/beacon/blinded_blocks/") != std::string::npos;
+    const bool proposers = request.url.contains("/duties/proposer/");
+    const bool block = request.url.contains("/beacon/blocks/") || request.url.contains("/beacon/blinded_blocks/");
     HttpResponse response = co_await forward(std::move(request));
     // As Charon 1.11 responded: its proxy hides the status of errors, and its duties cache holds only the cluster's proposers.
     if (block && !response.ok()) co_return net::make_error(500, "Internal server error");
@@ -211,7 +210,7 @@ Task<HttpResponse> Middleware::take_list(std::size_t node, net::ServerRequest re
 
 Task<HttpResponse> Middleware::take_block(std::size_t node, net::ServerRequest request) {
     const auto type = net::find_header(request.message.headers, "content-type");
-    if (type.value_or("").find("octet-stream") != std::string_view::npos) co_return net::make_error(415, "JSON only");
+    if (type.value_or("").contains("octet-stream")) co_return net::make_error(415, "JSON only");
     Json::Value block = parse(request.message.body);
     Json::Value& signed_block = block.isMember("signed_block") ? block["signed_block"] : block;
     if (!add(node, request.path, signed_block)) co_return json_response("{}");

@@ -264,8 +264,7 @@ net::HttpResponse MockSigner::sign(const net::ServerRequest& request) {
     }
     const std::string signature = to_hex(ethereum::bls_sign(secret->second, ethereum::HashedMessage{root}));
     const auto accept = net::find_header(request.message.headers, "accept");
-    const bool json =
-        accept && (accept->find("application/json") != std::string_view::npos || accept->find("*/*") != std::string_view::npos);
+    const bool json = accept && (accept->contains("application/json") || accept->contains("*/*"));
     if (!json) return text_of(count(200), signature);
     return net::make_response(count(200), "application/json", R"({"signature":")" + signature + "\"}");
 }

@@ -66,7 +66,7 @@ TEST_F(HttpEventsTest, EventsComeInOrderAndGarbageIsSkipped) {
 
 TEST_F(HttpEventsTest, TopicsAreRepeatedWhereTheListIsRefused) {
     answer = [](const ServerRequest& request) {
-        if (request.message.url.find(',') != std::string::npos) return Reply{net::make_error(400, "invalid topic name")};
+        if (request.message.url.contains(',')) return Reply{net::make_error(400, "invalid topic name")};
         return event_stream({head_event(5)});
     };
     std::size_t events = 0;
@@ -87,7 +87,7 @@ TEST_F(HttpEventsTest, UnknownTopicsAreLeftOutStepByStep) {
     std::vector<std::string> unknown{"head_v2", "slashing"};
     answer = [&](const ServerRequest& request) {
         for (const std::string& topic : unknown) {
-            if (request.message.url.find(topic) != std::string::npos) return Reply{net::make_error(400, "invalid topic")};
+            if (request.message.url.contains(topic)) return Reply{net::make_error(400, "invalid topic")};
         }
         return event_stream({head_event(5)});
     };

@@ -104,7 +104,7 @@ public:
         }
         const Json::Value body = request.body.empty() ? Json::Value{} : parse_json(request.body).value();
         Json::Value response;
-        if (request.url.find("/eth/v1/") != std::string::npos) {
+        if (request.url.contains("/eth/v1/")) {
             response["data"] = beacon(node, request.url.substr(request.url.rfind('/') + 1), body);
             co_return net::make_response(200, "application/json", json_line(response));
         }
@@ -141,7 +141,7 @@ private:
         Json::Value list{Json::arrayValue};
         for (const Event& event : events) {
             if (event.block < range.from || event.block > std::min(range.to, head - node.lag)) continue;
-            if (filter.find(to_hex(event.contract)) == std::string::npos) continue;
+            if (!filter.contains(to_hex(event.contract))) continue;
             Json::Value one;
             one["address"] = to_hex(event.contract);
             one["topics"].append(event.topic);

@@ -98,9 +98,7 @@ Task<void> ClaimReader::read(ClaimRecord& record, std::optional<Claim> only) {
 
 std::string ClaimReader::advised_command(std::size_t instance) const {
     const std::string action = text_in(verdict(instance), "action");
-    const auto names = [&action](const std::string& command) {
-        return action.find("holdfast " + command) != std::string::npos;
-    };
+    const auto names = [&action](const std::string& command) { return action.contains("holdfast " + command); };
     if (names("resume")) return "resume";
     // The other advice says to remove the cause first.
     if (std::ranges::any_of(world_.scenario.faults, [this](const Fault& fault) { return fault.end() > world_.now(); }))
@@ -115,7 +113,7 @@ bool ClaimReader::counts_remaining_peers(std::size_t asked) const {
     for (const Json::Value& check : items(part(status(asked), "checks"))) {
         if (text_in(check, "name") != "cluster_nodes") continue;
         for (std::size_t peer = 0; peer < world_.scenario.peers; ++peer) {
-            const bool unable = text_in(check, "detail").find("node " + std::to_string(peer) + ":") != std::string::npos;
+            const bool unable = text_in(check, "detail").contains("node " + std::to_string(peer) + ":");
             if (unable && (spare_peers(world_.scenario) & bit_of(peer)) == 0) return false;
         }
         return bool_in(check, "ok");

@@ -130,8 +130,7 @@ public:
             const auto clears = [&](const Recording::Duty& duty) {
                 return duty.proposal && duty.slot > trouble + 1 && duty.slot < slot_at(health.time);
             };
-            if (health.problems.find("proposals:") != std::string::npos && std::ranges::none_of(recording_.duties, clears))
-                continue;
+            if (health.problems.contains("proposals:") && std::ranges::none_of(recording_.duties, clears)) continue;
             return "recovers: unhealthy after the faults: " + who(health) + ": " + health.problems;
         }
         return {};

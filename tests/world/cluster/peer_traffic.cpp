@@ -63,7 +63,7 @@ public:
         const std::size_t peer = program.machine().index;
         peers_.at(peer).program = &program;
         if (request.url.ends_with(distributed::kPollPath)) return poll(peer, client, std::move(request), deadline);
-        if (request.url.find("/eth/v1/validator/attestation_data") != std::string::npos)
+        if (request.url.contains("/eth/v1/validator/attestation_data"))
             return get_attestation_data(peer, client, std::move(request), deadline);
         if (request.url.ends_with(distributed::kMessagesPath)) pass(peer, receiver_of(request, peer), request.body);
         return client.send(std::move(request), deadline);

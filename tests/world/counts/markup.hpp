@@ -27,8 +27,6 @@ struct Element {
 // The numbers of the first match of `pattern`, in which each # stands for one. Empty if there is no match.
 [[nodiscard]] std::vector<std::uint64_t> numbers_in(std::string_view text, std::string_view pattern);
 [[nodiscard]] std::vector<std::string_view> pieces_of(std::string_view text, char separator);
-[[nodiscard]] inline bool mentions(std::string_view text, std::string_view words) {
-    return text.find(words) != std::string_view::npos;
-}
+[[nodiscard]] inline bool mentions(std::string_view text, std::string_view words) { return text.contains(words); }
 
 }  // namespace holdfast::world

@@ -14,9 +14,7 @@ namespace {
 
 constexpr Duration kApprovalTimeout = std::chrono::seconds{1};
 
-bool posts_to(const net::HttpRequest& request, std::string_view path) {
-    return request.url.find(std::string{path} + "?") != std::string::npos;
-}
+bool posts_to(const net::HttpRequest& request, std::string_view path) { return request.url.contains(std::string{path} + "?"); }
 
 class ApprovalFaults {
 public:

@@ -99,7 +99,7 @@ void Hosts::record_instance(std::size_t instance, Service::Event event) {
 // In an event of the world, so that the recording does not count as the instance's memory.
 void Hosts::record_log(std::size_t instance, std::string_view line) {
     using enum LoggedChange::Kind;
-    const auto has = [line](std::string_view text) { return line.find(text) != std::string_view::npos; };
+    const auto has = [line](std::string_view text) { return line.contains(text); };
     const bool handover = has("on_duty -> draining") || has("on_duty -> yielding");
     const bool fails = has("armed -> standby: protectors");
     if (!handover && !fails && !has("check protectors recovered")) return;

@@ -29,7 +29,7 @@ std::string take_from_other_client(Installation& installation, const KeySet& key
 Task<void> insist_on_request(Installation& installation, std::string method, std::string url, std::string body) {
     for (const Time begun = installation.world.now();;) {
         const net::HttpResponse response = co_await installation.shell.request(method, url, body);
-        if (response.ok() && response.body.find(R"("status":"error")") == std::string::npos) co_return;
+        if (response.ok() && !response.body.contains(R"("status":"error")")) co_return;
         co_await installation.shell.wait(kSlotTime);
         const Time from = installation.world.now() - 2 * installation.scenario.epoch_time();
         if (begun > from || !installation.quiet_since(from) || !installation.plan.paired) continue;

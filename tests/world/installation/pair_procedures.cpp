@@ -26,8 +26,7 @@ Task<void> wait_for_keys_of_secondary(Installation& installation) {
         const Json::Value health = parsed ? parsed.value() : Json::Value{};
         if (text_in(health, "redundancy") == "ready") co_return;
         for (const Json::Value& check : part(health, "checks"))
-            waits = waits ||
-                    (text_in(check, "name") == "doppelganger" && text_in(check, "detail").find("waiting") != std::string::npos);
+            waits = waits || (text_in(check, "name") == "doppelganger" && text_in(check, "detail").contains("waiting"));
         if (!waits) co_return;
         co_await installation.shell.wait(kSlotTime);
     }

@@ -102,8 +102,7 @@ KeySet halted_without_copy(const Installation& installation) {
     for (std::size_t instance = 0; instance < installation.scenario.instances(); ++instance) {
         const Result<std::string> copy = read_file(installation.directory(instance) / "data/instance-halts.json", 1U << 20U);
         for (const std::uint64_t key : keys_in(keys)) {
-            if (copy && copy.value().find(to_hex(installation.world.chain().public_key(key))) != std::string::npos)
-                keys.reset(key);
+            if (copy && copy.value().contains(to_hex(installation.world.chain().public_key(key)))) keys.reset(key);
         }
     }
     return keys;
@@ -225,7 +224,7 @@ Task<void> change_members(Installation& installation, Action action) {
     if (action.kind != ActionKind::kRemoveProtector) co_return;
     co_await installation.shell.wait(std::chrono::minutes{2});
     const Shell::Output steps = co_await cluster_command(installation, "steps");
-    if (steps.text.find("Nothing is left to do") != std::string::npos) installation.hosts.protectors[action.target].stop();
+    if (steps.text.contains("Nothing is left to do")) installation.hosts.protectors[action.target].stop();
 }
 
 Task<void> replace_protector(Installation& installation, std::size_t protector) {

@@ -18,7 +18,7 @@ Task<void> describe_instance(Installation& installation, std::size_t instance, S
     for (std::uint64_t key = 0; key < installation.scenario.keys; ++key) {
         const std::string public_key = to_hex(installation.world.chain().public_key(key));
         const std::string about = fmt::format("{}: key {}", name, key);
-        snapshot[about] = keys.body.find(public_key) == std::string::npos ? "absent" : "listed";
+        snapshot[about] = !keys.body.contains(public_key) ? "absent" : "listed";
         for (const char* setting : {"feerecipient", "gas_limit", "graffiti"}) {
             const std::string url = fmt::format("{}validator/{}/{}", api, public_key, setting);
             const net::HttpResponse response = co_await installation.shell.request("GET", url);
@@ -43,7 +43,7 @@ Task<Snapshot> describe(Installation& installation) {
     const std::string command = "protection halts --json" + installation.cluster_option();
     const Shell::Output halts = co_await installation.shell.run(operator_machine(installation.world), command);
     for (std::uint64_t key = 0; key < installation.scenario.keys; ++key) {
-        const bool halted = halts.text.find(to_hex(installation.world.chain().public_key(key))) != std::string::npos;
+        const bool halted = halts.text.contains(to_hex(installation.world.chain().public_key(key)));
         snapshot["protectors: key " + std::to_string(key)] = halted ? "halted" : "not halted";
     }
     co_return snapshot;

@@ -92,7 +92,7 @@ void Service::end() {
 
 void Service::on_output(std::string_view text) {
     // The units of the protectors clear the option when the program reports that it is ready.
-    if (!once_.empty() && text.find("listening on") != std::string_view::npos) once_.clear();
+    if (!once_.empty() && text.contains("listening on")) once_.clear();
     while (text.ends_with('\n')) text.remove_suffix(1);
     world_.trace(machine_.name, text);
     on_log(text);

@@ -23,7 +23,7 @@ std::vector<std::string> words_of(std::string_view text) {
             words.back() += static_cast<char>(std::tolower(byte));
             continue;
         }
-        if (std::string_view{".;:!\n"}.find(c) != std::string_view::npos) words.emplace_back(".");
+        if (std::string_view{".;:!\n"}.contains(c)) words.emplace_back(".");
         if (!words.back().empty()) words.emplace_back();
     }
     return words;
@@ -170,7 +170,7 @@ bool is_sent_during_hold(const Recording& recording, const Recording::Notificati
 }  // namespace
 
 bool clears(const Recording::Notification& later, const Recording::Notification& warning) {
-    if (later.state == "summary") return ("," + later.code + ",").find("," + warning.code + ",") != std::string::npos;
+    if (later.state == "summary") return ("," + later.code + ",").contains("," + warning.code + ",");
     return later.state == "resolved" && !later.alarming && later.code == warning.code && later.machine == warning.machine &&
            later.subject == warning.subject;
 }
@@ -181,7 +181,7 @@ std::vector<Recording::Notification> open_warnings(const Recording& recording) {
         // A fault may get worse, spread or move under another code. Its one all-clear then names it by number.
         const auto names_fault = [&one](const Recording::Notification& warning) {
             return (one.state == "resolved" || one.state == "summary") && !one.alarming && !warning.faults.empty() &&
-                   ("," + one.faults + ",").find("," + warning.faults + ",") != std::string::npos;
+                   ("," + one.faults + ",").contains("," + warning.faults + ",");
         };
         std::erase_if(open,
                       [&](const Recording::Notification& warning) { return clears(one, warning) || names_fault(warning); });

@@ -47,7 +47,7 @@ ReportedOutcome parse_outcome(const Json::Value& json) {
 
 // A wait that needs no action has no "!". The status must then say that signing has stopped, until when, and what was missed.
 bool reports_wait(const std::string& status) {
-    const auto says = [&status](std::string_view words) { return status.find(words) != std::string::npos; };
+    const auto says = [&status](std::string_view words) { return status.contains(words); };
     return says("Signing:   NOT YET") && says("signing starts by") && says(" missed in slot");
 }
 

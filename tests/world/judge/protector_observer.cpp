@@ -52,12 +52,11 @@ private:
 
         Task<Result<net::HttpResponse>> send(net::HttpRequest request, SteadyTime deadline) override {
             // A heartbeat without a body repeats the previous one.
-            if (!is_clone_ && !request.content().empty() && request.url.find("/v1/heartbeats") != std::string::npos) {
-                observer_.note_duty(instance_, request.content().find(R"("on_duty":true)") != std::string::npos);
+            if (!is_clone_ && !request.content().empty() && request.url.contains("/v1/heartbeats")) {
+                observer_.note_duty(instance_, request.content().contains(R"("on_duty":true)"));
             }
-            const bool block = request.url.find("/v1/blocks") != std::string::npos;
-            if (!block && request.url.find("/v1/attestations?") == std::string::npos)
-                return client_->send(std::move(request), deadline);
+            const bool block = request.url.contains("/v1/blocks");
+            if (!block && !request.url.contains("/v1/attestations?")) return client_->send(std::move(request), deadline);
             std::string body{request.content()};
             return observer_.observe_approval(instance_, block, std::move(body), client_->send(std::move(request), deadline));
         }

@@ -100,7 +100,7 @@ private:
     Task<void> ask(std::size_t node, std::uint64_t slot, std::size_t view) {
         const Result<net::HttpResponse> status =
             co_await get(node, "/eth/v1/node/syncing", "application/json", kProposalTimeout);
-        const bool prompt = status && status.value().ok() && status.value().body.find(":true") == std::string::npos;
+        const bool prompt = status && status.value().ok() && !status.value().body.contains(":true");
 
         // It believes its machine's clock, and nodes serve only the current slot.
         const Time deadline = kSlotTime / (world_.scenario.is_gloas(slot) ? 4 : 3);

@@ -22,7 +22,7 @@ public:
 
     [[nodiscard]] std::string false_halt() const {
         for (const Recording::Health& health : recording_.health) {
-            if (health.problems.find("halts: ") == std::string::npos) continue;
+            if (!health.problems.contains("halts: ")) continue;
             bool may_be_halted = false;
             for (std::uint64_t slot = scenario_.first_slot(); slot <= slot_at(health.time); ++slot) {
                 for (std::uint64_t key = 0; key < scenario_.keys; ++key) {

@@ -60,7 +60,7 @@ std::string find_silent_stop(const Facts& facts) {
     if (facts.scenario.mainnet == 0 || facts.scenario.instances() != kInstances || split == nullptr) return {};
     Time told = Time::max();
     for (const Recording::Notification& one : facts.recording.notifications) {
-        const bool names_stop = one.alarming && one.text.find("validators are not working") != std::string::npos;
+        const bool names_stop = one.alarming && one.text.contains("validators are not working");
         if (one.critical || names_stop) told = std::min(told, one.time);
     }
     std::uint64_t since = 0;

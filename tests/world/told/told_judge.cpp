@@ -20,7 +20,7 @@ constexpr Time kSameDelivery = std::chrono::seconds{2};
 
 bool mentions(std::string text, const std::string& machine) {
     std::ranges::transform(text, text.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-    return text.find(machine) != std::string::npos;
+    return text.contains(machine);
 }
 
 Recording::Problem problem_of(const Notification& one) { return {one.code, one.machine, one.subject}; }

@@ -316,7 +316,7 @@ struct SignerMonitoringTest : RemoteSignerPoolTest {
     }
     static auto fail_attestations_with(int status) {
         return [status](const net::ServerRequest& request) -> std::optional<net::Reply> {
-            if (request.message.body.find("\"ATTESTATION\"") == std::string::npos) return std::nullopt;
+            if (!request.message.body.contains("\"ATTESTATION\"")) return std::nullopt;
             return net::Reply{net::make_error(status, "database")};
         };
     }
@@ -381,7 +381,7 @@ TEST_F(SignerMonitoringTest, OutdatedSigner_IsAWarningAndStillSignsAttestations)
     One& one = add(0, 2);
     open();
     one.instead = [](const net::ServerRequest& request) -> std::optional<net::Reply> {
-        if (request.message.body.find("\"version\"") == std::string::npos) return std::nullopt;
+        if (!request.message.body.contains("\"version\"")) return std::nullopt;
         return net::Reply{net::make_error(400, "Bad Request")};
     };
     EXPECT_EQ(lost_after_examining(), 0U);
