@@ -275,7 +275,7 @@ class AWeekLater(ReplacementTest):
 
 class CancelledPrimary(ReplacementTest):
     def test_the_old_machine_returns_after_a_cancellation(self) -> None:
-        survivor, old_archive = self.machines[self.survivor], pathlib.Path(self.archive).read_bytes()
+        survivor = self.machines[self.survivor]
 
         def state() -> dict[object, object]:
             files = [*pathlib.Path(self.folder).glob("ca/issued/*"), pathlib.Path(self.folder, "cluster.toml"),
@@ -284,7 +284,7 @@ class CancelledPrimary(ReplacementTest):
                     **{name: tomllib.loads(survivor.read(name + ".toml")) for name in ("cluster", self.survivor)}}
 
         def attempt(after: int, fault: int) -> bool:
-            before = state()
+            before, old_archive = state(), pathlib.Path(self.restore_archive(self.lost)).read_bytes()
             self.lose(erase=False)
             reached = self.interrupted(self.survivor, self.replace_words("--address", MOVED), after, fault)
             if words := self.advice(self.survivor, "cancel it with"):
@@ -345,7 +345,7 @@ class CancelledArchives(ReplacementTest):
 
     def test_a_survivor_that_responds_late_still_keeps_the_instance_from_running(self) -> None:
         self.lost = "secondary"
-        first_archive = shutil.copy(self.archive, self.new_path())
+        first_archive = shutil.copy(self.restore_archive(self.lost), self.new_path())
         self.lose()
         self.cancel()
         new = self.machines[self.lost]
