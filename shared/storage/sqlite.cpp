@@ -1,5 +1,7 @@
 #include "shared/storage/sqlite.hpp"
 
+#include <system_error>
+
 namespace holdfast::storage {
 
 namespace {
@@ -23,7 +25,10 @@ Error sqlite_failure(sqlite3* database, std::string_view doing) {
                        "the database is locked by another program, such as a backup or a shell; retry when it has finished");
     }
     const ErrorCode code = is_about_contents(sqlite3_errcode(database)) ? ErrorCode::kMalformed : ErrorCode::kIo;
-    return failure(code, std::string{doing} + ": " + sqlite3_errmsg(database) + " (SQLite code " +
+    const int primary = sqlite3_errcode(database) & 0xff;
+    const int system_error = primary == SQLITE_CANTOPEN || primary == SQLITE_IOERR ? sqlite3_system_errno(database) : 0;
+    const std::string cause = system_error == 0 ? "" : ": " + std::generic_category().message(system_error);
+    return failure(code, std::string{doing} + ": " + sqlite3_errmsg(database) + cause + " (SQLite code " +
                              std::to_string(sqlite3_extended_errcode(database)) + ")");
 }
 
