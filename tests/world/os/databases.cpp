@@ -41,6 +41,12 @@ int write_to_file(sqlite3_file* file, const void* data, int size, sqlite3_int64 
 }
 
 int open_file(sqlite3_vfs* /*vfs*/, const char* name, sqlite3_file* file, int flags, int* out_flags) {
+    // A transaction's first change on the disk is to its journal.
+    const bool begins_transaction = (flags & SQLITE_OPEN_MAIN_JOURNAL) != 0 && (flags & SQLITE_OPEN_CREATE) != 0;
+    if (const int fault = begins_transaction && System::current() != nullptr ? System::current()->before_write() : 0) {
+        errno = fault;
+        return SQLITE_CANTOPEN;
+    }
     OpenFiles& all = open_files();
     const int code = all.real->xOpen(all.real, name, file, flags, out_flags);
     if (code != SQLITE_OK || System::current() == nullptr) return code;
