@@ -1,5 +1,7 @@
 #include "cli/keys/backup_defaults.hpp"
 
+#include <spdlog/fmt/fmt.h>
+
 #include <algorithm>
 #include <array>
 #include <string>
@@ -62,7 +64,8 @@ Result<OptionValues> read_backup_defaults(const std::filesystem::path& folder) {
     HOLDFAST_TRY(OptionValues options, read_options_file(file));
     for (const auto& [name, value] : options) {
         if (std::ranges::contains(kDefaultOptions, name)) continue;
-        return failure(ErrorCode::kInvalidArgument, file + ": `" + name + "` is not a default proposer setting; remove it");
+        return failure(ErrorCode::kInvalidArgument,
+                       fmt::format("{}: `{}` is not a default proposer setting; remove it", file, name));
     }
     if (const auto parsed = proposer_options_in(options); !parsed) return with_context(file, parsed.error());
     return options;
@@ -82,9 +85,10 @@ Result<void> apply_backup_defaults(const std::filesystem::path& folder, const du
     for (const auto& [name, value] : backed_up) {
         const auto here = installed.find(name);
         if (here != installed.end() && here->second.items == value.items) continue;
-        print_warning("the backup's default " + name + " is " + shown_default(name, value) + ", but this installation's " +
-                      (here == installed.end() ? "is not set" : shown_default(name, here->second) + " applies") +
-                      "; change it with `holdfast set --" + name + "`");
+        print_warning(
+            fmt::format("the backup's default {0} is {1}, but this installation's {2}; change it with `holdfast set --{0}`",
+                        name, shown_default(name, value),
+                        here == installed.end() ? "is not set" : shown_default(name, here->second) + " applies"));
     }
     return success();
 }
