@@ -261,9 +261,7 @@ class Renewed(unittest.TestCase):
 
     def test_an_instance_is_no_operator(self):
         self.cluster.start().wait_voting()
-        said = self.cluster.protection("export", "--while-signing", self.run_.path("out.json"), person="primary", code=1)
-        self.assertIn("operator", said)
-        self.assertFalse(os.path.exists(self.run_.path("out.json")))
+        self.assertIn("operator", self.cluster.protection("check", person="primary", code=1))
 
 
 if __name__ == "__main__":

@@ -54,7 +54,7 @@ class FeeNotifications(PairTest):
         clock.sleep(5)
         self.machines["primary"].stop("primary", signal.SIGKILL)
         self.assert_sent(f"^info secondary: .* to {POOL}")
-        self.set_address("secondary", NEW, code=3)
+        self.set_address("secondary", NEW)
         self.machines["secondary"].stop("secondary", signal.SIGKILL)
         self.restart("secondary")
         self.assert_sent(f"^info secondary: .* from {POOL} to {NEW}")

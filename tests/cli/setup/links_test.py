@@ -1,8 +1,10 @@
 """Goal: a growth changes the quorum only if all links work, and can be finished whenever a new machine fails. Method: the programs
 in virtual time, with one validator. A link is broken by giving one side another address."""
 import pathlib
+import shutil
 import signal
 import ssl
+import tempfile
 
 from harness import clock
 from harness.cluster import program
@@ -36,14 +38,16 @@ class GrowthTest(PairTest):
         self.growing.wait_line("continues automatically", LONG)
         self.install_archives("secondary", "witness")
 
-    def install_archives(self, *names: str) -> None:
+    def install_archives(self, *names: str, folder: str = "cluster/archives") -> None:
         for name in names:
             machine = self.machines[name]
             if name in self.installs and self.installs[name].running:
                 machine.interrupt(self.installs[name])
                 clock.sleep(1)
             more = ["--status-port", machine.status_port, "--beacon-nodes", self.chain.nodes[1]] if name == "secondary" else []
-            self.installs[name] = machine.begin("setup", "install", self.first.settings(f"cluster/archives/{name}.tar.gz"), *more)
+            # The machine gets a copy, which the installation deletes.
+            archive = shutil.copy(self.first.settings(f"{folder}/{name}.tar.gz"), tempfile.mkdtemp(dir=self.run_.folder))
+            self.installs[name] = machine.begin("setup", "install", archive, *more)
 
     def lose(self, name: str, after: str) -> None:
         self.growing.wait_line(after, LONG)
@@ -110,7 +114,7 @@ class Links(GrowthTest):
         self.assertIn(f"run `holdfast setup replace secondary --root {self.first.root} --start background`", self.growing.printed())
         self.growing = self.first.begin("setup", "replace", "secondary")
         self.growing.wait(LONG)
-        self.install_archives("secondary")
+        self.install_archives("secondary", folder="archives")
         self.assert_finishes()
 
     def test_check_names_a_link_between_two_other_machines(self) -> None:
