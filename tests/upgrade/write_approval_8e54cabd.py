@@ -3,9 +3,11 @@ new pairing key at the primary, and the two have not met since. All keys were ma
 
     HOLDFAST_BIN=FOLDER_OF_8e54cabd PYTHONPATH=tests:packaging python3 -B tests/upgrade/write_approval_8e54cabd.py
 """
+import contextlib
 import json
 import pathlib
 import shutil
+import sqlite3
 
 from harness.cluster import Instance, Primary, TlsCluster
 from harness.pair import Secondary, times_for
@@ -36,7 +38,12 @@ def store_of(run: Run, role: str) -> pathlib.Path:
 
 
 def partners_of_primary(run: Run) -> list[str]:
-    """Their public pairing keys."""
+    """Their public pairing keys, from the current registry or else from that of 8e54cabd."""
+    database = store_of(run, "primary") / "registry.sqlite"
+    if database.exists():
+        with contextlib.closing(sqlite3.connect(database)) as connection:
+            (head,) = connection.execute("SELECT content FROM registry WHERE name = ?", ["head"]).fetchone()
+        return list(json.loads(head)["pairing"]["keys"].values())
     registry = store_of(run, "primary") / "book.json"
     return list(json.loads(registry.read_text())["pairing"]["keys"].values()) if registry.exists() else []
 
