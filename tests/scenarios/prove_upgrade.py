@@ -251,6 +251,7 @@ class Upgrade:
     def _upgrade(self, judge: Judge) -> None:
         self._wait_slots(QUIET_SLOTS)
         self._replace_programs("witness", "protector")
+        shutil.copytree(self._secondarys_key_store(), self._run.path("keymanager-before"))
         self._replace_programs("secondary", "protector", "secondary")
         self._instance("secondary", "drill", "--slots", QUIET_SLOTS)
         self._hand_over_from_each()
@@ -258,7 +259,14 @@ class Upgrade:
         self._replace_programs("primary", "protector", "primary")
         self._watch("primary", judge)
 
+    def _secondarys_key_store(self) -> str:
+        return str(self._machines["secondary"].path("var/lib/holdfast/secondary/keymanager"))
+
     def _roll_back_and_upgrade_secondary(self, judge: Judge) -> None:
+        """As docs/operate/upgrade.md says, the earlier release gets its own key store back."""
+        self._machines["secondary"].stop("secondary")
+        shutil.rmtree(self._secondarys_key_store())
+        shutil.copytree(self._run.path("keymanager-before"), self._secondarys_key_store())
         with older():
             self._replace_programs("secondary", "secondary")
         self._hand_over_from_each()
@@ -299,7 +307,8 @@ class Upgrade:
 
     def _restart(self, name: str, part: str) -> None:
         machine = self._machines[name]
-        machine.stop(part)
+        if part in machine.pids():
+            machine.stop(part)
         process = self._run.start(f"{name}-{part}", [program("holdfast-" + part), "--config", machine.settings(part + ".toml")])
         pathlib.Path(machine.path("run", "holdfast", part + ".pid")).write_text(f"{process.pid}\n")
 
