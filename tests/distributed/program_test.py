@@ -93,10 +93,12 @@ class DvNodeProgram(unittest.TestCase):
         self.assertEqual((argv[0][:15], argv), (name, arguments))
 
     def test_without_it_the_start_fails_and_may_be_repeated(self):
-        alone = shutil.copy(program("holdfast-primary"), self.folder)
+        (self.folder / "bin").mkdir()
+        (self.folder / "lib").symlink_to(pathlib.Path(program("holdfast-primary")).parents[1] / "lib")
+        alone = shutil.copy(program("holdfast-primary"), self.folder / "bin")
         code, text = run(alone, "--distributed")
         self.assertEqual(1, code, text)
-        self.assertIn(f"cannot run {self.folder.resolve()}/holdfast-dv-node", text)
+        self.assertIn(f"cannot run {self.folder.resolve()}/bin/holdfast-dv-node", text)
 
     def test_it_is_not_started_directly(self):
         code, text = run(program("holdfast-dv-node"), "--distributed")
