@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "instance/registry/key_slices.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/tick.hpp"
 
@@ -14,10 +15,15 @@ constexpr std::size_t kAnnouncedFeesBytesMax = 256U << 20U;
 
 }  // namespace
 
-std::vector<KeyFeeRecipient> FeeRecipientWatch::read_fee_recipients(bool at_start) const {
+// A change that comes in between sets outdated_ again.
+Task<void> FeeRecipientWatch::observe(FeeRecipientChanges& changes, bool at_start) {
     const duties::ValidatorRegistry& registry = deps_.registry;
     std::vector<KeyFeeRecipient> all;
-    for (const PublicKey& key : registry.keys()) {
+    const std::vector<PublicKey> keys = registry.keys();
+    const bool has_many = keys.size() > kKeysPerSlice;
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        if (has_many && i % kKeysPerSlice == 0) co_await sleep_for(deps_.clock, kSlicePause);
+        const PublicKey& key = keys[i];
         const duties::RegistryEntry entry = registry.find(key);
         if (entry.status != duties::KeyStatus::kEnabled) continue;
         KeyFeeRecipient one{key, entry.settings.fee_recipient, entry.origins.fee_recipient};
@@ -27,7 +33,9 @@ std::vector<KeyFeeRecipient> FeeRecipientWatch::read_fee_recipients(bool at_star
             one.origin = duties::SettingOrigin::kOptions;
         all.push_back(one);
     }
-    return all;
+    if (has_many) co_await sleep_for(deps_.clock, kSlicePause);
+    changes.observe(all, registry.excluded_keys(), deps_.clock.steady());
+    if (has_many) co_await sleep_for(deps_.clock, kSlicePause);
 }
 
 Task<void> FeeRecipientWatch::run(ManagedKeys* managed) {
@@ -36,9 +44,8 @@ Task<void> FeeRecipientWatch::run(ManagedKeys* managed) {
     const Result<std::string> stored = co_await deps_.files.reader().run(std::move(read));
     FeeRecipientChanges changes{deps_.settings.part == Part::kPrimary, stored ? stored.value() : std::string{}};
     for (bool at_start = true;; at_start = false) {
+        if (std::exchange(outdated_, false) || at_start) co_await observe(changes, at_start);
         const SteadyTime now = deps_.clock.steady();
-        if (std::exchange(outdated_, false) || at_start)
-            changes.observe(read_fee_recipients(at_start), deps_.registry.excluded_keys(), now);
         const std::optional<AnnouncedFees> other = managed != nullptr ? managed->fees_of_partner() : std::nullopt;
         if (other) changes.on_other_instance(*other, now);
         const bool can_notify = !deps_.alarms.targets().receivers.empty();

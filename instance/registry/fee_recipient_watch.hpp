@@ -32,7 +32,7 @@ private:
     Dependencies deps_;
     bool outdated_{false};
 
-    [[nodiscard]] std::vector<KeyFeeRecipient> read_fee_recipients(bool at_start) const;
+    Task<void> observe(FeeRecipientChanges& changes, bool at_start);
 };
 
 }  // namespace holdfast::instance

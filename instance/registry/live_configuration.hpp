@@ -2,10 +2,12 @@
 #pragma once
 
 #include <functional>
+#include <set>
 
 #include "instance/registry/peer_exclusions.hpp"
 #include "instance/registry/proposer_facts.hpp"
 #include "instance/registry/registry_comparison.hpp"
+#include "instance/registry/stored_overrides.hpp"
 #include "instance/signing/signer_stack.hpp"
 #include "shared/ethereum/unsafe_address.hpp"
 
@@ -29,6 +31,7 @@ public:
     // Whether any loaded key has this fee recipient.
     [[nodiscard]] bool pays(const Address& address) const;
 
+    // With many keys, current() and the facts follow a moment later, from run(). The engine gets new settings at once.
     void on_keys();
     void on_settings();
     // The stored settings of some keys have changed. With many keys, run() passes on a series of such changes at once.
@@ -52,6 +55,14 @@ private:
         std::string gas_limit;
     };
 
+    // What is collected key by key.
+    struct Summary {
+        std::vector<PublicKey> keys;  // sorted
+        SettingDigests digests{};
+        StoredOverrides overrides{};
+        std::set<Address> fee_recipients{};
+    };
+
     const Settings& settings_;
     const duties::ValidatorRegistry& registry_;
     healthcheck::Configuration configuration_;
@@ -66,11 +77,18 @@ private:
     std::optional<std::string> primary_fee_recipients_;  // its digest; none before the first poll, empty if unknown
     RegisteredValues polled_;                            // the primary's, at the latest poll; empty if that has failed
     std::size_t deferred_changes_{0};
+    bool needs_summary_{false};
+    bool is_outdated_{false};  // configuration_ lacks a change
     bool pending_changes_read_{false};
     bool runs_{false};
     Notifier deferred_;
 
-    void check_fee_recipients(const std::vector<PublicKey>& keys);
+    void update_summary();
+    [[nodiscard]] Summary begin_summary() const;
+    void add_to_summary(Summary& summary, const PublicKey& key) const;
+    void use_summary(const Summary& summary);
+    Task<void> summarize_in_slices(Clock& clock);
+    void check_fee_recipients(const std::set<Address>& addresses);
     void update_proposer_facts();
     void update_proposers();
     [[nodiscard]] bool registrations_agree() const;

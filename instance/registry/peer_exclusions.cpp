@@ -24,13 +24,15 @@ constexpr Duration kExclusionsPause = std::chrono::seconds{1};
 constexpr Duration kExclusionsResendPause = std::chrono::seconds{10};
 
 std::string digest_of_list(const duties::ExcludedKeys& keys) {
-    const std::string json = duties::render_excluded_keys({keys.disabled, keys.deleted});
+    const bool is_plain = !keys.enabled && keys.forgotten.empty();
+    const std::string json =
+        is_plain ? duties::render_excluded_keys(keys) : duties::render_excluded_keys({keys.disabled, keys.deleted});
     return to_hex(ethereum::sha256(octets_of(json)));
 }
 
 // A lost file is no instruction: only the operator enables a key.
-duties::ExcludedKeys updated_copy(const duties::ExcludedKeys& before, const duties::ExcludedKeys& received) {
-    duties::ExcludedKeys keys{received.disabled, received.deleted, std::nullopt, before.forgotten};
+duties::ExcludedKeys updated_copy(const duties::ExcludedKeys& before, duties::ExcludedKeys received) {
+    duties::ExcludedKeys keys{received.disabled, std::move(received.deleted), std::nullopt, before.forgotten};
     for (const PublicKey& key : before.disabled) {
         if (received.enabled && !received.enabled->contains(key)) keys.forgotten.insert(key);
     }
@@ -65,7 +67,7 @@ Result<void> PeerExclusions::load(keymanager::Manager* manager) {
     if (!file_.enabled()) return success();
     const Result<std::string> text = read_file(file_.path(), healthcheck::route::kPeerExcludedKeys.body_bytes_max);
     if (!text && text.error().code == ErrorCode::kNotFound) {
-        saved_.emplace();
+        is_loaded_ = true;
         return success();
     }
     Result<duties::ExcludedKeys> keys = text ? duties::parse_excluded_keys(text.value()) : text.error();
@@ -74,7 +76,7 @@ Result<void> PeerExclusions::load(keymanager::Manager* manager) {
                                               ": " + keys.error().message +
                                               "; remove the file, and start this instance while the other one is running");
     }
-    saved_ = keys.value();
+    is_loaded_ = true;
     ever_disabled_ = std::exchange(keys.value().enabled, std::nullopt).value_or(std::set<PublicKey>{});
     registry_.set_peer_exclusions(std::move(keys).value());
     return success();
@@ -82,23 +84,31 @@ Result<void> PeerExclusions::load(keymanager::Manager* manager) {
 
 void PeerExclusions::update(healthcheck::Configuration& configuration) {
     duties::ValidatorRegistry& registry = registry_;
-    duties::ExcludedKeys theirs = registry.peer_exclusions();
-    std::erase_if(theirs.forgotten, [&registry](const PublicKey& key) {
-        return registry.is_disabled(key) || registry.status(key) == duties::KeyStatus::kDeleted;
-    });
-    registry.set_peer_exclusions(theirs);
-    duties::ExcludedKeys ours{theirs.forgotten};
-    for (const PublicKey& key : registry.excluded_keys())
-        (registry.is_disabled(key) ? ours.disabled : ours.deleted).insert(key);
+    std::set<PublicKey> forgotten = registry.peer_exclusions().forgotten;
+    const bool has_settled = std::erase_if(forgotten, [&registry](const PublicKey& key) {
+                                 return registry.is_disabled(key) || registry.status(key) == duties::KeyStatus::kDeleted;
+                             }) > 0;
+    if (has_settled) {
+        duties::ExcludedKeys theirs = registry.peer_exclusions();
+        theirs.forgotten = forgotten;
+        registry.set_peer_exclusions(std::move(theirs));
+    }
+    duties::ExcludedKeys ours{std::move(forgotten)};
+    for (const PublicKey& key : registry.excluded_keys()) {
+        std::set<PublicKey>& list = registry.is_disabled(key) ? ours.disabled : ours.deleted;
+        list.insert(list.end(), key);
+    }
+    const std::size_t disabled_before = ever_disabled_.size();
     ever_disabled_.insert(ours.disabled.begin(), ours.disabled.end());
+    configuration.excluded = digest_of_list(ours);
     if (!settings_.data_dir.empty())
         std::erase_if(ours.enabled.emplace(ever_disabled_),
                       [&ours](const PublicKey& key) { return ours.disabled.contains(key); });
     own_ = render_excluded_keys(ours);
-    configuration.excluded = digest_of_list(ours);
     configuration.excluded_count = ours.disabled.size() + ours.deleted.size();
-    configuration.peer_excluded = digest_of_list(theirs);
-    save();
+    if (peer_digest_.empty()) peer_digest_ = digest_of_list(registry.peer_exclusions());
+    configuration.peer_excluded = peer_digest_;
+    if (has_settled || ever_disabled_.size() != disabled_before) save();
     if (manager_ == nullptr) return;
     // A deletion that has a row is confirmed, or else halted at the protectors.
     std::erase_if(ours.deleted, [this](const PublicKey& key) { return manager_->key_registry().find(key) != nullptr; });
@@ -125,6 +135,7 @@ bool PeerExclusions::apply(duties::ExcludedKeys keys) {
     log_info("The other instance has {} disabled and {} deleted keys; they do not sign here either", keys.disabled.size(),
              keys.deleted.size());
     log_disabled_keys(registry_.peer_exclusions(), keys);
+    peer_digest_ = digest_of_list(keys);
     registry_.set_peer_exclusions(std::move(keys));
     on_change_();
     save();
@@ -132,20 +143,19 @@ bool PeerExclusions::apply(duties::ExcludedKeys keys) {
 }
 
 Task<Result<void>> PeerExclusions::take(std::string json) {
-    const Result<duties::ExcludedKeys> received = duties::parse_excluded_keys(json);
+    Result<duties::ExcludedKeys> received = duties::parse_excluded_keys(json);
     if (!received) co_return received.error();
-    if (!apply(updated_copy(registry_.peer_exclusions(), received.value()))) co_return success();
+    if (!apply(updated_copy(registry_.peer_exclusions(), std::move(received).value()))) co_return success();
     // The list applies in any case, and the writer reports a failure.
     co_await file_.flush(clock_.steady() + kExclusionsFlushTime);
     co_return success();
 }
 
 void PeerExclusions::save() {
+    if (!is_loaded_ || settings_.check) return;
     duties::ExcludedKeys keys = registry_.peer_exclusions();
     if (!ever_disabled_.empty()) keys.enabled = ever_disabled_;
-    if (!saved_ || keys == *saved_ || settings_.check) return;
-    file_.store(render_excluded_keys(keys));
-    saved_ = std::move(keys);
+    file_.store([keys = std::move(keys)] { return render_excluded_keys(keys); });
 }
 
 void PeerExclusions::on_primary(const healthcheck::Configuration& ours, const healthcheck::Configuration& primary) {

@@ -54,7 +54,8 @@ private:
     std::string own_;
     std::optional<duties::ExcludedKeys> published_;  // as of update()
     std::set<PublicKey> ever_disabled_;              // here; stored as the copy's `enabled`
-    std::optional<duties::ExcludedKeys> saved_;      // empty until load() has succeeded
+    std::string peer_digest_;                        // of the registry's copy; empty until it is first needed
+    bool is_loaded_{false};                          // from file_
     bool must_fetch_{false};
     bool must_send_{false};
     SteadyTime send_at_{};

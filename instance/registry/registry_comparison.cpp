@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 #include <span>
 #include <utility>
 
@@ -88,38 +87,34 @@ std::array<std::string, 4> setting_digests(const healthcheck::Configuration& con
 
 }  // namespace
 
-void set_setting_digests(const duties::ValidatorRegistry& registry, const std::vector<PublicKey>& keys,
-                         healthcheck::Configuration& configuration) {
-    std::map<PublicKey, std::optional<Address>> recipients;
-    std::string builders;
-    std::string gas_limits;
-    std::string graffiti;
-    // The keys themselves have a digest of their own.
-    for (const PublicKey& key : std::set<PublicKey>{keys.begin(), keys.end()}) {
-        const duties::RegistryEntry entry = registry.find(key);
-        duties::ProposerChoice settings = entry.settings;
-        // Earlier releases leave a cluster lock's values out of the digests, and must still pair with this one.
-        if (entry.origins.fee_recipient == duties::SettingOrigin::kClusterLock) {
-            const duties::ProposerChoice local = registry.find_local(key).settings;
-            settings.fee_recipient = local.fee_recipient;
-            settings.gas_limit = local.gas_limit;
-        }
-        recipients.emplace(key, settings.fee_recipient);
-        builders.append(builder_setting_text(settings)).push_back('\n');
-        if (settings.builder_config) {
-            const duties::BidTerms terms = registry.proposers().bid_terms(registry.validator_key(key));
-            builders +=
-                std::to_string(terms.min_bid) + " " + std::to_string(terms.boost_factor) + builder_list_text(terms.builders);
-        }
-        gas_limits.append(gas_limit_text(settings)).push_back('\n');
-        graffiti.append(quoted_graffiti(settings)).push_back('\n');
+// The keys themselves have a digest of their own.
+void SettingDigests::add(const duties::ValidatorRegistry& registry, const PublicKey& key) {
+    duties::RegistryEntry entry = registry.find(key);
+    duties::ProposerChoice& settings = entry.settings;
+    // Earlier releases leave a cluster lock's values out of the digests, and must still pair with this one.
+    if (entry.origins.fee_recipient == duties::SettingOrigin::kClusterLock) {
+        const duties::ProposerChoice local = registry.find_local(key).settings;
+        settings.fee_recipient = local.fee_recipient;
+        settings.gas_limit = local.gas_limit;
     }
-    builders += std::to_string(registry.proposers().builder_min_bid);
-    builders += builder_list_text(registry.proposers().builders);
-    configuration.fee_recipients = healthcheck::digest_of_fee_recipients(recipients);
-    configuration.builder = digest_of_text(builders);
-    configuration.gas_limit = digest_of_text(gas_limits);
-    configuration.graffiti = digest_of_text(graffiti);
+    recipients_.emplace_hint(recipients_.end(), key, settings.fee_recipient);
+    builders_.append(builder_setting_text(settings)).push_back('\n');
+    if (settings.builder_config) {
+        const duties::BidTerms terms = registry.proposers().bid_terms(registry.validator_key(key));
+        builders_ +=
+            std::to_string(terms.min_bid) + " " + std::to_string(terms.boost_factor) + builder_list_text(terms.builders);
+    }
+    gas_limits_.append(gas_limit_text(settings)).push_back('\n');
+    graffiti_.append(quoted_graffiti(settings)).push_back('\n');
+}
+
+void SettingDigests::write_to(const duties::ValidatorRegistry& registry, healthcheck::Configuration& configuration) const {
+    const duties::ProposerSettings& proposers = registry.proposers();
+    configuration.fee_recipients = healthcheck::digest_of_fee_recipients(recipients_);
+    configuration.builder =
+        digest_of_text(builders_ + std::to_string(proposers.builder_min_bid) + builder_list_text(proposers.builders));
+    configuration.gas_limit = digest_of_text(gas_limits_);
+    configuration.graffiti = digest_of_text(graffiti_);
 }
 
 std::string render_validators(const duties::ValidatorRegistry& registry, const std::optional<PublicKey>& after) {

@@ -21,9 +21,19 @@ inline constexpr std::size_t kValidatorsPerPage = 250;
 // As healthcheck::Configuration::examples.
 using DifferenceExamples = std::map<std::string, std::string>;
 
-// Sets the digests of the block settings of `keys`.
-void set_setting_digests(const duties::ValidatorRegistry& registry, const std::vector<PublicKey>& keys,
-                         healthcheck::Configuration& configuration);
+// Computes the digests of the keys' block settings.
+class SettingDigests {
+public:
+    // Call it once for each key, in ascending order.
+    void add(const duties::ValidatorRegistry& registry, const PublicKey& key);
+    void write_to(const duties::ValidatorRegistry& registry, healthcheck::Configuration& configuration) const;
+
+private:
+    std::map<PublicKey, std::optional<Address>> recipients_;
+    std::string builders_;
+    std::string gas_limits_;
+    std::string graffiti_;
+};
 
 // The entries that follow `after`, in the order of their keys.
 [[nodiscard]] std::string render_validators(const duties::ValidatorRegistry& registry, const std::optional<PublicKey>& after);

@@ -1,8 +1,6 @@
 #include "instance/registry/stored_overrides.hpp"
 
 #include <algorithm>
-#include <map>
-#include <utility>
 
 #include "shared/base/text.hpp"
 #include "shared/signing/keymanager/key_registry.hpp"
@@ -26,32 +24,27 @@ std::string describe_overridden_source(duties::SettingOrigin origin, keymanager:
 
 }  // namespace
 
-std::vector<std::string> find_stored_overrides(const duties::ValidatorRegistry& registry, const Settings& settings,
-                                               const std::vector<PublicKey>& keys) {
+void StoredOverrides::add(const duties::ValidatorRegistry& registry, const PublicKey& key) {
     using enum duties::SettingOrigin;
-    struct Overridden {
-        PublicKey first;
-        std::size_t count{0};
-    };
-    std::map<std::pair<keymanager::Setting, duties::SettingOrigin>, Overridden> found;
-    const bool has_defaults = !registry.stored_defaults().empty();
-    for (const PublicKey& key : keys) {
-        if (!has_defaults && !registry.proposers().by_key.contains(registry.validator_key(key))) continue;
-        const duties::RegistryEntry used = registry.find(key);
-        const duties::RegistryEntry configured = registry.find_configured(key);
-        if (used.settings == configured.settings) continue;
-        for (const keymanager::Setting setting : keymanager::kSettings) {
-            const duties::SettingOrigin winner = used.origins.of(setting);
-            const duties::SettingOrigin origin = configured.origins.of(setting);
-            if ((winner != kKeymanager && winner != kCommand) || origin == kNone) continue;
-            if (only(setting, used.settings) == only(setting, configured.settings)) continue;
-            ++found.try_emplace({setting, origin}, Overridden{key}).first->second.count;
-        }
+    if (registry.stored_defaults().empty() && !registry.proposers().by_key.contains(registry.validator_key(key))) return;
+    const duties::RegistryEntry used = registry.find(key);
+    const duties::RegistryEntry configured = registry.find_configured(key);
+    if (used.settings == configured.settings) return;
+    for (const keymanager::Setting setting : keymanager::kSettings) {
+        const duties::SettingOrigin winner = used.origins.of(setting);
+        const duties::SettingOrigin origin = configured.origins.of(setting);
+        if ((winner != kKeymanager && winner != kCommand) || origin == kNone) continue;
+        if (only(setting, used.settings) == only(setting, configured.settings)) continue;
+        ++found_.try_emplace({setting, origin}, Overridden{key}).first->second.count;
     }
+}
+
+std::vector<std::string> StoredOverrides::describe(const Settings& settings) const {
     std::vector<std::string> sentences;
-    for (const auto& [what, overridden] : found) {
+    for (const auto& [what, overridden] : found_) {
         const auto [setting, origin] = what;
-        if (origin == kOptions && !settings.option_sources.contains(option_of_setting(setting))) continue;
+        if (origin == duties::SettingOrigin::kOptions && !settings.option_sources.contains(option_of_setting(setting)))
+            continue;
         sentences.push_back("a stored " + std::string{to_string(setting)} + " overrides " +
                             describe_overridden_source(origin, setting) + " for " + count_text(overridden.count, "validator") +
                             (overridden.count > 1 ? ", first " : ", ") + to_hex(overridden.first));

@@ -1,7 +1,10 @@
 // Finds the stored values that override a file or an option, for `holdfast status`. Pure.
 #pragma once
 
+#include <cstddef>
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "instance/config/settings.hpp"
@@ -9,8 +12,19 @@
 
 namespace holdfast::instance {
 
-// One sentence for each setting and overridden source. Built-in defaults do not count.
-[[nodiscard]] std::vector<std::string> find_stored_overrides(const duties::ValidatorRegistry& registry,
-                                                             const Settings& settings, const std::vector<PublicKey>& keys);
+class StoredOverrides {
+public:
+    // Call it once for each validator's key.
+    void add(const duties::ValidatorRegistry& registry, const PublicKey& key);
+    // One sentence for each setting and overridden source. Built-in defaults do not count.
+    [[nodiscard]] std::vector<std::string> describe(const Settings& settings) const;
+
+private:
+    struct Overridden {
+        PublicKey first;
+        std::size_t count{0};
+    };
+    std::map<std::pair<keymanager::Setting, duties::SettingOrigin>, Overridden> found_;
+};
 
 }  // namespace holdfast::instance

@@ -1,6 +1,7 @@
 #include "shared/validator/validator_watch.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "shared/base/log.hpp"
@@ -11,6 +12,8 @@
 namespace holdfast::validator {
 
 namespace {
+
+constexpr std::size_t kUnknownKeysLoggedMax = 20;
 
 std::string name_validators(const std::vector<ValidatorIndex>& indices) {
     duties::ValidatorNames names;
@@ -85,9 +88,13 @@ Task<Result<void>> ValidatorWatch::refresh() {
     const std::string after = describe(validators_);
     if (after != before) {
         log_info("Validators: {}: {}", count_text(validators_.keys().size(), "key"), after);
-        for (const PublicKey& key : validators_.unknown())
+        const std::vector<PublicKey> unknown = validators_.unknown();
+        for (const PublicKey& key : unknown | std::views::take(kUnknownKeysLoggedMax))
             log_warn("Key {} is not a validator on this chain; `holdfast validators` shows whether its deposit is queued",
                      to_hex(key));
+        if (unknown.size() > kUnknownKeysLoggedMax)
+            log_warn("{} not on this chain either",
+                     count_text(unknown.size() - kUnknownKeysLoggedMax, "more key is", "more keys are"));
     }
     log_exits();
     co_return success();

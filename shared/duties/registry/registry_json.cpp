@@ -50,7 +50,7 @@ std::string render_excluded_keys(const ExcludedKeys& keys) {
     JsonWriter json;
     const auto write = [&json](const char* name, const std::set<PublicKey>& list) {
         json.array(name, [&] {
-            for (const PublicKey& key : list) json.value(to_hex(key));
+            for (const PublicKey& key : list) json.value(key);
         });
     };
     json.object([&] {
@@ -66,7 +66,9 @@ Result<ExcludedKeys> parse_excluded_keys(std::string_view json) {
     ExcludedKeys keys;
     std::set<std::string> lists;
     JsonReader reader{json};
-    const auto read = [&reader](std::set<PublicKey>& list) { reader.array([&] { list.insert(reader.bytes<PublicKey>()); }); };
+    const auto read = [&reader](std::set<PublicKey>& list) {
+        reader.array([&] { list.insert(list.end(), reader.bytes<PublicKey>()); });
+    };
     reader.object([&](std::string_view name) {
         if (name == "enabled") return read(keys.enabled.emplace());
         if (name == "forgotten") return read(keys.forgotten);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
+#include <ranges>
 #include <utility>
 
 #include "shared/signing/keymanager/key_registry.hpp"
@@ -41,6 +43,14 @@ bool is_from_file(SettingOrigin origin) {
 ProposerChoice choice_of(const SettingsByKey& all, const PublicKey& key) {
     const auto found = all.find(key);
     return found == all.end() ? ProposerChoice{} : found->second;
+}
+
+// Both are sorted, and have no key twice. So is the result.
+template <class Keys>
+void add_sorted_keys(std::vector<PublicKey>& keys, Keys&& more) {
+    std::vector<PublicKey> both;
+    std::ranges::set_union(keys, std::forward<Keys>(more), std::back_inserter(both));
+    keys = std::move(both);
 }
 
 }  // namespace
@@ -274,16 +284,16 @@ bool ValidatorRegistry::is_excluded_by_peer(const PublicKey& key) const {
 }
 
 std::vector<PublicKey> ValidatorRegistry::excluded_keys() const {
-    std::set<PublicKey> excluded = disabled_;
+    std::vector<PublicKey> excluded;
     for (const PublicKey& key : unlisted_) {
-        if (location(key) == KeyLocation::kUnknown) excluded.insert(key);
+        if (location(key) == KeyLocation::kUnknown) excluded.push_back(key);
     }
+    add_sorted_keys(excluded, disabled_);
     if (book_ != nullptr) {
-        for (const keymanager::KeyState state : {keymanager::KeyState::kLeaving, keymanager::KeyState::kGone}) {
-            for (const PublicKey& key : book_->in_state(state)) excluded.insert(key);
-        }
+        for (const keymanager::KeyState state : {keymanager::KeyState::kLeaving, keymanager::KeyState::kGone})
+            add_sorted_keys(excluded, book_->in_state(state));
     }
-    return {excluded.begin(), excluded.end()};
+    return excluded;
 }
 
 std::optional<PublicKey> ValidatorRegistry::key_enabled_again() const {
@@ -294,19 +304,15 @@ std::optional<PublicKey> ValidatorRegistry::key_enabled_again() const {
 }
 
 std::vector<PublicKey> ValidatorRegistry::keys(const std::optional<PublicKey>& after, std::size_t count_max) const {
-    std::set<PublicKey> first;
+    std::vector<PublicKey> all;
     const auto add = [&](const auto& sorted) {
-        std::size_t count = 0;
-        for (const PublicKey& key : sorted) {
-            if (after && key <= *after) continue;
-            if (count++ == count_max) break;
-            first.insert(key);
-        }
+        const auto is_skipped = [&after](const PublicKey& key) { return after && key <= *after; };
+        const auto count = static_cast<std::ptrdiff_t>(std::min(count_max, sorted.size()));
+        add_sorted_keys(all, sorted | std::views::drop_while(is_skipped) | std::views::take(count));
     };
     add(folder_keys_);
     add(remote_keys_);
     if (book_ != nullptr) add(book_->in_state(keymanager::KeyState::kUsed));
-    std::vector<PublicKey> all{first.begin(), first.end()};
     all.resize(std::min(all.size(), count_max));
     return all;
 }
@@ -448,7 +454,15 @@ void ValidatorRegistry::update_proposers() {
 void ValidatorRegistry::update_key(const PublicKey& key) {
     RegistryEntry own;
     apply_own_of_both_keys(key, own);
-    proposers_.by_key.insert_or_assign(validator_key(key), own.settings);
+    // The entries of files stay even if they are empty, for ProposerSettings::unknown_keys().
+    const auto is_in_file = [this](const PublicKey& one) {
+        return proposer_file_.by_key.contains(one) || folder_settings_.contains(one);
+    };
+    if (own.settings.empty() && !is_in_file(share_key(key)) && !is_in_file(validator_key(key))) {
+        proposers_.by_key.erase(validator_key(key));
+    } else {
+        proposers_.by_key.insert_or_assign(validator_key(key), own.settings);
+    }
     if (is_from_file(own.origins.gas_limit)) {
         proposers_.gas_limits_from_files.insert(validator_key(key));
     } else {

@@ -6,6 +6,13 @@
 namespace holdfast::instance {
 namespace {
 
+void set_setting_digests(const duties::ValidatorRegistry& registry, const std::vector<PublicKey>& keys,
+                         healthcheck::Configuration& configuration) {
+    SettingDigests digests;
+    for (const PublicKey& key : std::set<PublicKey>{keys.begin(), keys.end()}) digests.add(registry, key);
+    digests.write_to(registry, configuration);
+}
+
 using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::Pair;
