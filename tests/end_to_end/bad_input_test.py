@@ -87,7 +87,9 @@ class BadInput(RigTest):
         file = self.keystore_files(folder)[1]
         with open(file[:-len(".json")] + ".txt", "w") as password:
             password.write("not the password")
-        done = self.run_primary(keystores=folder, options=[])
+        self.assert_refused(self.run_primary(keystores=folder), os.path.basename(file), "password")
+        # A start fails only if no key is left.
+        done = self.run_primary(keystores=folder, options=["--password-file", password.name])
         self.assert_refused(done, os.path.basename(file), "password")
 
     def test_broken_keystore(self):
