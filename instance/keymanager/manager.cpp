@@ -101,7 +101,17 @@ Result<signing::LoadedKeys> Manager::begin(bool read_only) {
     }
     unlisted_ = files_.unlisted_keys(key_registry_);
     if (!unlisted_.empty()) log_warn("{}", unlisted_keystores());
-    return files_.load_keys(key_registry_);
+    HOLDFAST_TRY(signing::KeystoreLoad load, files_.load_keys(key_registry_, !read_only));
+    for (signing::KeystoreFault& fault : load.faults) {
+        log_error("Cannot load a key that was imported through the Keymanager API: {}", fault.reason);
+        if (fault.key) damaged_.emplace(*fault.key, std::move(fault.reason));
+    }
+    return std::move(load.loaded);
+}
+
+bool Manager::has_keystore(const PublicKey& key) const {
+    const KeyRow* row = key_registry_.find(key);
+    return row != nullptr && row->state == KeyState::kUsed && !row->remote;
 }
 
 std::string Manager::unlisted_keystores() const {
@@ -136,6 +146,7 @@ ChangeLog::Settings Manager::settings_of(const PublicKey& key) const {
 
 void Manager::notify_changed(bool keys, bool choices) {
     if (keys) record_applied_entries();
+    if (keys) std::erase_if(damaged_, [this](const auto& one) { return !has_keystore(one.first); });
     if (keys && hooks_.on_keys) hooks_.on_keys();
     if (choices && hooks_.on_settings) hooks_.on_settings();
     changed_.notify_all();
@@ -145,6 +156,11 @@ void Manager::notify_settings_changed(const std::vector<PublicKey>& keys) {
     if (!hooks_.on_key_settings || std::ranges::contains(keys, kDefaultsKey)) return notify_changed(false, true);
     hooks_.on_key_settings(keys);
     changed_.notify_all();
+}
+
+void Manager::notify_keys_changed(const std::vector<PublicKey>& keys) {
+    notify_settings_changed(keys);
+    notify_changed(true, false);
 }
 
 // Renders the rows only after taking the lock, so that the last write contains every change.
@@ -224,10 +240,16 @@ Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vec
     const Result<void> stored = co_await store(std::move(secrets), std::move(owner));
     HOLDFAST_CO_TRY(stored);
     signing::LoadedKeys loaded;
+    std::vector<PublicKey> new_keys;  // the others had a damaged keystore
     ChangeLog log{decryption->caller};
     for (const std::size_t i : which) {
         const DecryptedKey& opened = decryption->opened[i]->value();
         KeyRow row{KeyState::kUsed, false, {}, opened.path, {}};
+        if (has_keystore(opened.key)) {
+            row = *key_registry_.find(opened.key);
+        } else {
+            new_keys.push_back(opened.key);
+        }
         if (decryption->settings.contains(opened.key)) row.imported = decryption->settings.at(opened.key);
         log.add_state(opened.key, key_registry_.find(opened.key), row.state);
         if (row.imported) log.add(opened.key, {}, *row.imported);
@@ -237,15 +259,16 @@ Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vec
     }
     const Result<void> saved = co_await save();
     if (saved) {
+        for (const PublicKey& key : loaded.keys) damaged_.erase(key);
         hooks_.add(loaded);
         log.write();
     } else {
-        for (const PublicKey& key : loaded.keys)
+        for (const PublicKey& key : new_keys)
             key_registry_.put(key, KeyRow{KeyState::kGone, false, {}, {}, {}}, deps_.clock.now());
         // Otherwise the write could succeed later, and a restart would sign with keys whose import was refused.
         writer_.store();
     }
-    notify_changed(true, true);
+    notify_keys_changed(loaded.keys);
     co_return saved;
 }
 
@@ -275,13 +298,14 @@ Task<std::vector<Status>> Manager::import_keystores(std::vector<EncryptedKey> ke
     std::vector<PublicKey> fresh_keys;
     for (std::size_t i = 0; i < statuses.size(); ++i) {
         const Result<DecryptedKey>& opened = *decryption->opened[i];
+        const bool is_present = opened && uses(opened.value().key) && !damaged_.contains(opened.value().key);
         if (!opened) {
             statuses[i] = {kError, opened.error().message};
         } else if (disabled(opened.value().key)) {
             statuses[i] = {kError, kDisabled};
-        } else if (uses(opened.value().key) || !fresh.emplace(opened.value().key, i).second) {
+        } else if (is_present || !fresh.emplace(opened.value().key, i).second) {
             statuses[i] = {kDuplicate, {}};
-            if (uses(opened.value().key)) present.emplace(opened.value().key, i);
+            if (is_present) present.emplace(opened.value().key, i);
         } else {
             fresh_keys.push_back(opened.value().key);
         }
@@ -484,7 +508,7 @@ Task<Result<void>> Manager::erase_keys(std::vector<PublicKey> keys, std::string 
         if (!key_registry_.choice(key).empty()) key_registry_.choose(key, {}, deps_.clock.now());
     }
     log.write();
-    notify_changed(false, true);
+    notify_settings_changed(keys);
     co_return co_await save();
 }
 

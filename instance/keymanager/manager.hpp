@@ -102,7 +102,7 @@ public:
     Manager& operator=(const Manager&) = delete;
 
     // Loads the stored local keys; call it first. `read_only` leaves the folder unchanged, because another process may be
-    // using it. Blocks, so it runs on a worker thread, which must not read the clock.
+    // using it; a damaged keystore is then an error. Blocks, so it runs on a worker thread, which must not read the clock.
     [[nodiscard]] Result<signing::LoadedKeys> begin(bool read_only);
     // Updates KeyRow::applied_entries, for the other instance. Call it once the key folder is loaded.
     void record_applied_entries();
@@ -161,6 +161,9 @@ public:
     [[nodiscard]] const KeyFiles& files() const { return files_; }
     // Describes the keystores that begin() found without a row, and that still have none; empty if there are none.
     [[nodiscard]] std::string unlisted_keystores() const;
+    // The imported keys whose stored keystore did not open, at the start or for key sync, each with the reason. An import
+    // replaces such a keystore, and so does the other instance's copy.
+    [[nodiscard]] const std::map<PublicKey, std::string>& damaged_keystores() const { return damaged_; }
     // False for a key that is deleted or being deleted. Such a key must not sign, whatever its source.
     [[nodiscard]] bool allows(const PublicKey& key) const { return key_registry_.allows(key); }
     [[nodiscard]] std::map<PublicKey, std::string> remote_keys() const;
@@ -221,6 +224,7 @@ private:
     std::optional<instance::AnnouncedFees> own_fees_;
     std::optional<instance::AnnouncedFees> partner_fees_;
     std::vector<PublicKey> unlisted_;
+    std::map<PublicKey, std::string> damaged_;
     TaskMutex changing_;  // serialises requests that change keys
     TaskMutex saving_;
     SteadyTime started_{deps_.clock.steady()};
@@ -232,6 +236,8 @@ private:
     Notifier changed_;  // a row has changed, or a partner has confirmed changes
 
     [[nodiscard]] bool uses(const PublicKey& key) const { return hooks_.has(key) && key_registry_.allows(key); }
+    // Whether the key's row calls for a keystore in the store.
+    [[nodiscard]] bool has_keystore(const PublicKey& key) const;
     [[nodiscard]] bool disabled(const PublicKey& key) const { return hooks_.disabled && hooks_.disabled(key); }
     [[nodiscard]] bool is_synchronized() const;
     [[nodiscard]] bool publishes() const;
@@ -240,6 +246,8 @@ private:
     // Calls the hooks and wakes waiting tasks after a change.
     void notify_changed(bool keys, bool choices);
     void notify_settings_changed(const std::vector<PublicKey>& keys);
+    // For keys that were added or removed, together with their settings.
+    void notify_keys_changed(const std::vector<PublicKey>& keys);
     // Waits until `is_done`. Each confirmation of more changes extends the wait by `confirmation_timeout`.
     Task<void> wait_while_confirming(std::function<bool()> is_done);
     // Returns whether a default has changed.
@@ -273,6 +281,9 @@ private:
     Task<void> refuse_keys_in_use_elsewhere(std::shared_ptr<DeleteRequest> request);
     Task<void> erase_requested_keys(std::shared_ptr<DeleteRequest> request, bool remote);
 
+    // Leaves out those that do not open, because the other instance would reject the whole message.
+    Task<Result<std::map<PublicKey, EncryptedKey>>> read_keystores(std::vector<PublicKey> keys);
+
     // The steps of reading a sync message. Those that merge rows return whether any has changed.
     void drop_known_keys(SyncMessage& update) const;
     bool merge_sources(const std::string& from, const std::vector<SourceRow>& rows);
@@ -280,8 +291,8 @@ private:
     std::vector<PublicKey> merge_choices(const std::string& from, const std::vector<std::pair<PublicKey, ChoiceRow>>& rows,
                                          ChangeLog& log);
     void record_progress(const SyncMessage& update, const Partner& partner);
-    // Merges either the key rows that come with a new keystore, or the others.
-    bool merge_keys(const SyncMessage& update, bool with_keystore);
+    // Merges either the key rows that come with a new keystore, or the others. Returns the keys that have changed.
+    std::vector<PublicKey> merge_keys(const SyncMessage& update, bool with_keystore);
     // Settings and deletions take effect even if the disk fails.
     bool merge_without_files(const SyncMessage& update, bool synchronized);
     Task<void> remove_keystores(std::shared_ptr<SyncMessage> update);

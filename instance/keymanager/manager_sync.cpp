@@ -40,23 +40,54 @@ struct Manager::SyncMessage {
     std::optional<FollowedSources> followed;  // none if the sender has no hook for them
 };
 
-Task<Result<std::string>> Manager::write_sync_message(std::string to) {
-    const Partner partner = partners_[to];
-    const KeyRegistry::ChangeSet part = key_registry_.since(partner.confirmed, to, kRowsMax);
-    std::vector<PublicKey> sealed;
-    for (const auto& [key, row] : part.keys) {
-        if (row.state == KeyState::kUsed && !row.remote) sealed.push_back(key);
-    }
-    const auto keystores = std::make_shared<std::map<PublicKey, EncryptedKey>>();
-    const std::size_t count = sealed.size();
-    std::function<Result<void>(std::size_t)> read = [files = files_, keystores,
-                                                     sealed = std::move(sealed)](std::size_t i) -> Result<void> {
-        HOLDFAST_TRY(EncryptedKey keystore, files.read(sealed[i]));
-        keystores->emplace(sealed[i], std::move(keystore));
-        return success();
+Task<Result<std::map<PublicKey, EncryptedKey>>> Manager::read_keystores(std::vector<PublicKey> keys) {
+    std::map<PublicKey, EncryptedKey> intact;
+    if (keys.empty()) co_return intact;
+    const auto keystores = std::make_shared<std::map<PublicKey, Result<EncryptedKey>>>();
+    const std::size_t count = keys.size();
+    std::function<Result<void>(std::size_t)> read = [files = files_, keystores, keys = std::move(keys)](std::size_t i) {
+        keystores->emplace(keys[i], files.read(keys[i]));
+        return Result<void>{success()};
     };
     const Result<void> complete = co_await deps_.disk.reader().try_each(count, std::move(read));
     HOLDFAST_CO_TRY(complete);
+    auto verify = [keystores] {
+        for (auto& [key, keystore] : *keystores) {
+            if (!keystore) continue;
+            if (const Result<DecryptedKey> opened = open_key(keystore.value(), key); !opened) keystore = opened.error();
+        }
+        return true;
+    };
+    co_await deps_.workers.run(std::move(verify));
+    for (auto& [key, keystore] : *keystores) {
+        if (keystore) {
+            if (hooks_.has(key)) damaged_.erase(key);
+            intact.emplace(key, std::move(keystore).value());
+        } else if (has_keystore(key) && damaged_.emplace(key, keystore.error().message).second) {
+            log_error("Cannot send a key to the other instance: {}", keystore.error().message);
+        }
+    }
+    co_return intact;
+}
+
+Task<Result<std::string>> Manager::write_sync_message(std::string to) {
+    const Partner partner = partners_[to];
+    KeyRegistry::ChangeSet part = key_registry_.since(partner.confirmed, to, kRowsMax);
+    // An earlier message has left these out, and their files may be readable again.
+    for (const auto& [key, reason] : damaged_) {
+        if (part.keys.size() >= kRowsMax) break;
+        const bool is_listed = std::ranges::contains(part.keys, key, &std::pair<PublicKey, KeyRow>::first);
+        if (!is_listed && has_keystore(key) && hooks_.has(key)) part.keys.emplace_back(key, *key_registry_.find(key));
+    }
+    const auto needs_keystore = [](const KeyRow& row) { return row.state == KeyState::kUsed && !row.remote; };
+    std::vector<PublicKey> sealed;
+    for (const auto& [key, row] : part.keys) {
+        if (needs_keystore(row)) sealed.push_back(key);
+    }
+    const Result<std::map<PublicKey, EncryptedKey>> read = co_await read_keystores(std::move(sealed));
+    if (!read) co_return read.error();
+    const std::map<PublicKey, EncryptedKey>& keystores = read.value();
+    std::erase_if(part.keys, [&](const auto& row) { return needs_keystore(row.second) && !keystores.contains(row.first); });
     JsonWriter text;
     text.object([&] {
         text.member("from", deps_.instance);
@@ -69,8 +100,8 @@ Task<Result<std::string>> Manager::write_sync_message(std::string to) {
             for (const auto& row : part.keys) {
                 text.object([&] {
                     write_row(text, row.first, row.second);
-                    const auto keystore = (*keystores).find(row.first);
-                    if (keystore == (*keystores).end()) return;
+                    const auto keystore = keystores.find(row.first);
+                    if (keystore == keystores.end()) return;
                     text.member("keystore", keystore->second.keystore);
                     text.member("password", keystore->second.password);
                 });
@@ -119,12 +150,8 @@ std::unique_ptr<Result<Manager::SyncMessage>> Manager::parse_sync_message(const 
             HOLDFAST_TRY(auto row, read_key_row(one));
             if (row.second.state == KeyState::kUsed && !row.second.remote) {
                 const EncryptedKey sealed{text_in(one, "keystore"), text_in(one, "password")};
-                Result<DecryptedKey> opened = open_key(sealed);
-                if (!opened) return with_context("the keystore of " + to_hex(row.first), opened.error());
-                if (opened.value().key != row.first) {
-                    return failure(ErrorCode::kMalformed, "the keystore of " + to_hex(row.first) + " contains a different key");
-                }
-                update.opened.emplace(row.first, std::move(opened).value());
+                HOLDFAST_TRY(DecryptedKey opened, open_key(sealed, row.first));
+                update.opened.emplace(row.first, std::move(opened));
             }
             update.keys.push_back(std::move(row));
         }
@@ -219,30 +246,30 @@ Task<bool> Manager::wait_until_synchronized(SteadyTime deadline) {
 }
 
 void Manager::drop_known_keys(SyncMessage& update) const {
-    std::erase_if(update.keys, [this](const auto& row) {
+    std::erase_if(update.keys, [&](const auto& row) {
         const KeyRow* known = key_registry_.find(row.first);
-        return known != nullptr && !row.second.replaces(*known);
+        const bool repairs = damaged_.contains(row.first) && update.opened.contains(row.first);
+        return known != nullptr && !row.second.replaces(*known) && !repairs;
     });
-    // Some tools import the same keys on both instances. A keystore in use is never rewritten, because a crash between writing
-    // its two files would corrupt it.
-    std::erase_if(update.opened, [this](const auto& one) {
-        const KeyRow* known = key_registry_.find(one.first);
-        return known != nullptr && known->state == KeyState::kUsed && !known->remote;
-    });
+    // Some tools import the same keys on both instances. An intact keystore in use is never rewritten, because a crash between
+    // writing its two files would corrupt it.
+    std::erase_if(update.opened, [this](const auto& one) { return has_keystore(one.first) && !damaged_.contains(one.first); });
 }
 
-bool Manager::merge_keys(const SyncMessage& update, bool with_keystore) {
+std::vector<PublicKey> Manager::merge_keys(const SyncMessage& update, bool with_keystore) {
     signing::LoadedKeys added;
     std::vector<PublicKey> removed_keys;
-    std::size_t merged = 0;
+    std::vector<PublicKey> merged;
     ChangeLog log{"the instance " + update.from};
     for (const auto& [key, row] : update.keys) {
         if (update.opened.contains(key) != with_keystore) continue;
         const KeyRow* known = key_registry_.find(key);
         const std::optional<KeyRow> before = known == nullptr ? std::nullopt : std::optional{*known};
-        if (!key_registry_.merge(key, row, update.from)) continue;
+        const bool is_repaired = with_keystore && has_keystore(key) && damaged_.erase(key) > 0;
+        if (is_repaired) log_warn("Replaced the damaged keystore of {} with the copy from {}", to_hex(key), update.from);
+        if (!key_registry_.merge(key, row, update.from) && !is_repaired) continue;
         log.add_state(key, before ? &*before : nullptr, row.state);
-        ++merged;
+        merged.push_back(key);
         if (with_keystore) {
             added.vault.add(update.opened.at(key).secret.view());
             added.keys.push_back(key);
@@ -250,13 +277,14 @@ bool Manager::merge_keys(const SyncMessage& update, bool with_keystore) {
             removed_keys.push_back(key);
         }
     }
-    if (merged == 0) return false;
+    if (merged.empty()) return merged;
     if (!removed_keys.empty()) hooks_.remove(removed_keys);
     if (!added.keys.empty()) hooks_.add(added);
     hooks_.use_remote(remote_keys());
     log.write();
-    log_info("Synchronised keys from {}: {} added, {} removed", update.from, merged - removed_keys.size(), removed_keys.size());
-    return true;
+    log_info("Synchronised keys from {}: {} added, {} removed", update.from, merged.size() - removed_keys.size(),
+             removed_keys.size());
+    return merged;
 }
 
 bool Manager::merge_sources(const std::string& from, const std::vector<SourceRow>& rows) {
@@ -315,7 +343,7 @@ void Manager::record_progress(const SyncMessage& update, const Partner& partner)
 }
 
 bool Manager::merge_without_files(const SyncMessage& update, bool synchronized) {
-    const bool keys = merge_keys(update, false);
+    const std::vector<PublicKey> keys = merge_keys(update, false);
     ChangeLog log{"the instance " + update.from};
     const std::vector<PublicKey> chosen = merge_choices(update.from, update.choices, log);
     const AlarmValues alarms_before = alarms_in_effect();
@@ -323,14 +351,15 @@ bool Manager::merge_without_files(const SyncMessage& update, bool synchronized) 
     log.add_alarms(alarms_before, alarms_in_effect());
     log.write();
     partner_fees_ = update.fees;
-    const bool affects_all = apply_edited_options(synchronized) || alarms || keys;
-    if (!affects_all && chosen.empty()) return false;
+    const bool affects_all = apply_edited_options(synchronized) || alarms;
+    if (!affects_all && chosen.empty() && keys.empty()) return false;
     unsaved_ = true;
     if (affects_all) {
-        notify_changed(keys, true);
-    } else {
-        notify_settings_changed(chosen);
+        notify_changed(!keys.empty(), true);
+        return true;
     }
+    if (!chosen.empty()) notify_settings_changed(chosen);
+    if (!keys.empty()) notify_keys_changed(keys);
     return true;
 }
 
@@ -344,9 +373,10 @@ Task<Result<bool>> Manager::add_keystores(std::shared_ptr<SyncMessage> update) {
     std::shared_ptr<const void> owner = update;
     const Result<void> stored = co_await store(std::move(secrets), std::move(owner));
     HOLDFAST_CO_TRY(stored);
-    if (!merge_keys(*update, true)) co_return false;
+    const std::vector<PublicKey> merged = merge_keys(*update, true);
+    if (merged.empty()) co_return false;
     unsaved_ = true;
-    notify_changed(true, true);
+    notify_keys_changed(merged);
     co_return true;
 }
 

@@ -24,17 +24,26 @@ KeyWatch::KeyWatch(Dependencies deps) : deps_{deps} {
 }
 
 Task<void> KeyWatch::load() {
-    if (!file_.enabled()) co_return;
-    auto read = [data_dir = deps_.settings.data_dir] { return duties::read_expected_keys(data_dir); };
-    Result<std::vector<duties::ExpectedKey>> stored = co_await file_.reader().run(std::move(read));
-    if (stored) {
-        deps_.states = duties::KeyStates{std::move(stored).value()};
-    } else {
-        log_error(
-            "Cannot tell whether keys have disappeared since the last start: {}. Compare `holdfast validators` with the "
-            "keys that you expect",
-            stored.error().message);
+    std::vector<duties::ExpectedKey> expected;
+    if (file_.enabled()) {
+        auto read = [data_dir = deps_.settings.data_dir] { return duties::read_expected_keys(data_dir); };
+        Result<std::vector<duties::ExpectedKey>> stored = co_await file_.reader().run(std::move(read));
+        if (stored) {
+            expected = std::move(stored).value();
+        } else {
+            log_error(
+                "Cannot tell whether keys have disappeared since the last start: {}. Compare `holdfast validators` with the "
+                "keys that you expect",
+                stored.error().message);
+        }
     }
+    // The operator has supplied these keys, even if they have never been loaded.
+    for (const signing::KeystoreFault& fault : deps_.signer.keystore_faults()) {
+        if (fault.key) expected.push_back({*fault.key, false});
+    }
+    std::ranges::stable_sort(expected, {}, &duties::ExpectedKey::key);
+    expected.erase(std::ranges::unique(expected, {}, &duties::ExpectedKey::key).begin(), expected.end());
+    deps_.states = duties::KeyStates{std::move(expected)};
 }
 
 void KeyWatch::store() const {
@@ -100,6 +109,11 @@ void KeyWatch::forget_finished_keys() {
         if (engine.validators_updated() > state.since && !is_pending && !engine.has_duties(key)) finished.insert(key);
     }
     if (finished.empty()) return;
+    // The deposit of such a key may still come.
+    for (const signing::KeystoreFault& fault : deps_.signer.keystore_faults()) {
+        if (fault.key && !engine.validators().find(*fault.key)) finished.erase(*fault.key);
+    }
+    if (finished.empty()) return;
     deps_.states.forget(finished);
     store();
 }
@@ -132,6 +146,17 @@ std::vector<PublicKey> KeyWatch::missing_with_duties() const {
     return keys;
 }
 
+std::vector<signing::KeystoreFault> KeyWatch::open_faults() const {
+    const validator::Engine* engine = deps_.connections.engine;
+    std::vector<signing::KeystoreFault> faults = deps_.signer.keystore_faults();
+    std::erase_if(faults, [&](const signing::KeystoreFault& fault) {
+        if (!fault.key) return false;
+        if (engine == nullptr || engine->safety() == nullptr) return true;
+        return !deps_.states.missing().contains(*fault.key) || engine->safety()->halts().halted(*fault.key);
+    });
+    return faults;
+}
+
 std::string KeyWatch::describe_missing(const std::vector<PublicKey>& keys) const {
     const auto is_remote = [this](const PublicKey& key) { return deps_.states.missing().at(key).remote; };
     std::string where = "the keystores and the remote signers' lists";
@@ -144,8 +169,12 @@ std::string KeyWatch::describe_missing(const std::vector<PublicKey>& keys) const
 void KeyWatch::add_checks(std::vector<validator::HealthCheck>& checks) const {
     if (!deps_.settings.cluster_node.empty()) return;
     const std::vector<PublicKey> missing = missing_with_duties();
-    checks.push_back(
-        {health::Check::kExpectedKeys, missing.empty(), missing.empty() ? "no key is missing" : describe_missing(missing)});
+    std::string problem = missing.empty() ? "" : describe_missing(missing);
+    if (const std::vector<signing::KeystoreFault> faults = open_faults(); !faults.empty()) {
+        problem += (problem.empty() ? "" : "; ") + count_text(faults.size(), "keystore") + " cannot be loaded" +
+                   (faults.size() > 1 ? ", first " : ": ") + faults.front().reason;
+    }
+    checks.push_back({health::Check::kExpectedKeys, problem.empty(), problem.empty() ? "no key is missing" : problem});
     if (!deps_.settings.require_history) return;
     const std::set<PublicKey>& stopped = deps_.states.without_history();
     checks.push_back({health::Check::kHistory, stopped.empty(),

@@ -26,8 +26,8 @@ public:
 
     explicit KeyWatch(Dependencies deps);
 
+    // All of these need a loaded signer stack.
     Task<void> load();
-    // The rest needs a loaded signer stack.
     // For EngineHooks::absent_keys.
     [[nodiscard]] duties::AbsentKeys on_loaded(const std::vector<PublicKey>& loaded);
     // Stops exactly these keys, each for the given reason.
@@ -48,6 +48,8 @@ private:
 
     [[nodiscard]] duties::KeyInstruction instruction_for(const duties::ExpectedKey& expected) const;
     [[nodiscard]] std::vector<PublicKey> missing_with_duties() const;
+    // Of the keys that should sign, and of keystores that name no key.
+    [[nodiscard]] std::vector<signing::KeystoreFault> open_faults() const;
     [[nodiscard]] std::string describe_missing(const std::vector<PublicKey>& keys) const;
     void review_signers();
     void follow_deletions();

@@ -231,6 +231,12 @@ void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks, bool on
         return;
     }
     std::string problem = manager_.unlisted_keystores();
+    // The check `expected_keys` reports those that are not loaded.
+    for (const auto& [key, reason] : manager_.damaged_keystores()) {
+        if (!problem.empty() || backends_.local == nullptr || !has(key)) continue;
+        problem = "a stored keystore is damaged, so it cannot reach the other instance or be loaded at the next start (" +
+                  reason + "); restore its files, or import it again through the Keymanager API";
+    }
     if (lacks_changes()) {
         problem =
             "this instance lacks the keys and settings of the other one, and may pay an old fee recipient. Run `holdfast keys "

@@ -94,6 +94,13 @@ RemoteSigners SignerStack::remote_signers() const {
 
 std::vector<PublicKey> SignerStack::validator_keys() const { return layers_->validator_keys(guarded_->keys()); }
 
+std::vector<signing::KeystoreFault> SignerStack::keystore_faults() const {
+    std::vector<signing::KeystoreFault> faults = folder_faults_;
+    if (!managed_) return faults;
+    for (const auto& [key, reason] : managed_->manager().damaged_keystores()) faults.push_back({key, reason});
+    return faults;
+}
+
 void SignerStack::update_registry() const {
     if (remote_ != nullptr) deps_.registry.set_remote_keys(remote_->keys());
     if (has_added_backend_) deps_.registry.set_remote_keys(backends_->keys());
@@ -162,6 +169,8 @@ Task<Result<signing::LoadedKeys>> SignerStack::load_keystores(std::stop_token st
                                    deps_.clock.now()};
     if (!settings.data_dir.empty()) source.opened = settings.data_dir + "/opened-keystores";
     source.only_read = settings.check;
+    // A DV node has no check that would report a missing share.
+    source.skips_faults = !settings.check && settings.cluster_node.empty();
     source.history = {settings.data_dir, {}, settings.proposer_settings};
     const bool needs_no_keystore =
         !settings.remote_signers.empty() || (managed_ && (!settings.keymanager_listen.empty() || settings.ready_without_keys ||
@@ -179,11 +188,19 @@ Task<Result<signing::LoadedKeys>> SignerStack::load_keystores(std::stop_token st
                                                                                 std::move(what), std::move(on_step));
     if (!result) co_return result.error();
     signing::KeystoreLoad load = std::move(result).value();
+    // With nothing else to sign with, a failed start is better, because the service manager repeats it.
+    const bool has_other_sources = !settings.remote_signers.empty() || (managed_ && managed_->has_keys());
+    if (load.loaded.keys.empty() && !load.faults.empty() && !has_other_sources) {
+        std::string reasons;
+        for (const signing::KeystoreFault& fault : load.faults) reasons += (reasons.empty() ? "" : "\n") + fault.reason;
+        co_return failure(ErrorCode::kInvalidArgument, std::move(reasons));
+    }
     if (!needs_no_keystore && load.loaded.keys.empty() && load.unused_keystores.empty() && load.disabled.empty())
         co_return failure(ErrorCode::kNotFound, "no keystore (*.json) in " + settings.keystores);
     signing::log_load(load);
     if (!load.settings.empty()) log_info("Using settings from the key folder for {}", count_text(load.settings.size(), "key"));
     deps_.registry.add_folder(load);
+    folder_faults_ = std::move(load.faults);
     co_return std::move(load.loaded);
 }
 

@@ -66,6 +66,8 @@ public:
     [[nodiscard]] signing::GuardedSigner& guarded() const { return *guarded_; }
     // The public keys of the validators: the group keys, where this instance has shares.
     [[nodiscard]] std::vector<PublicKey> validator_keys() const;
+    // The keystores of the key folder and of the Keymanager API that did not open.
+    [[nodiscard]] std::vector<signing::KeystoreFault> keystore_faults() const;
     // Tells the registry which keys the remote signers have now.
     void update_registry() const;
     // Replaces the keys of --remote-signer-keys.
@@ -87,6 +89,7 @@ private:
     SignerLayers* layers_{nullptr};
     bool has_added_backend_{false};  // from layers_
     std::unique_ptr<signing::FolderUse> folder_use_;
+    std::vector<signing::KeystoreFault> folder_faults_;
     std::unique_ptr<ManagedKeys> managed_;
     std::unique_ptr<signing::SigningDoor> backends_;
     std::unique_ptr<signing::GuardedSigner> guarded_;

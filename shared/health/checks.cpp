@@ -32,8 +32,8 @@ constexpr std::array kCheckRows{
     CheckRow{.id = Check::kExpectedKeys,
              .name = "expected_keys",
              .impact = Impact::kWarning,
-             .passes = "every key of an active validator that this instance has loaded is still at its source, unless it was "
-                       "deleted, disabled or halted",
+             .passes = "every keystore opens, and every key of an active validator that this instance has loaded is still at "
+                       "its source, unless it was deleted, disabled or halted",
              .stop = true},
     CheckRow{.id = Check::kHistory,
              .name = "history",

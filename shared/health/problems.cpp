@@ -532,9 +532,10 @@ constexpr std::array kProblemRows{
                .effect = Effect::kSomeLost,
                .during_reboot = true,
                .alert = "HoldfastCannotSign",
-               .sentence = "keys that were in use have disappeared",
+               .sentence = "keys have disappeared or cannot be loaded",
                .action = "If another client has them now, or you no longer need them, run `holdfast keys delete` for them. "
-                         "Otherwise load them at their remote signer, or restore their keystores and restart Holdfast.",
+                         "Otherwise load them at their remote signer, or restore their keystores and passwords and restart "
+                         "Holdfast.",
                .ended = "no key is missing any more",
                .needs_detail = true},
     ProblemRow{.code = Code::kHistoryMissing,

@@ -237,14 +237,19 @@ void open_wallet(const FoundKey& wallet, std::vector<Item>& items, KeyVault& vau
     }
 }
 
-// `password_advice` follows the first wrong password.
-std::vector<std::string> find_problems(const std::vector<Item>& items, bool refuse_doubles, std::string password_advice) {
+// `password_advice` follows the first wrong password. With `faults`, keystores that did not open go there instead.
+std::vector<std::string> find_problems(const std::vector<Item>& items, bool refuse_doubles, std::string password_advice,
+                                       std::vector<KeystoreFault>* faults) {
     std::vector<std::string> problems;
     std::unordered_map<PublicKey, const Item*> seen;
     for (const Item& item : items) {
         if (!item.decrypted) {
             problems.push_back(item.decrypted.error().message);
             if (item.decrypted.error().code == ErrorCode::kRefused) problems.back() += std::exchange(password_advice, {});
+            if (faults != nullptr) {
+                faults->push_back({item.found->named, std::move(problems.back())});
+                problems.pop_back();
+            }
             continue;
         }
         const auto [first, is_new] = seen.emplace(item.key, &item);
@@ -269,10 +274,17 @@ void keep(std::vector<Item>& items, KeyVault& vault, const KeyFolder& folder, Ke
     std::unordered_set<PublicKey> out{folder.disabled.begin(), folder.disabled.end()};
     std::vector<std::size_t> kept;
     for (std::size_t i = 0; i < items.size(); ++i) {
-        if (out.insert(items[i].key).second) kept.push_back(i);
+        if (items[i].decrypted && out.insert(items[i].key).second) kept.push_back(i);
     }
-    for (const std::size_t i : kept) {
-        load.loaded.keys.push_back(items[i].key);
+    for (const std::size_t i : kept) load.loaded.keys.push_back(items[i].key);
+    // Another source may have the key of a faulty keystore, and must then pay the same fee recipient.
+    std::vector<std::size_t> with_settings = kept;
+    for (std::size_t i = 0; i < items.size(); ++i) {
+        if (items[i].decrypted || !items[i].found->named) continue;
+        items[i].key = *items[i].found->named;
+        with_settings.push_back(i);
+    }
+    for (const std::size_t i : with_settings) {
         // The folder could not match settings to a key that was unknown before its decryption.
         const auto listed = items[i].found->named ? folder.remote_settings.end() : folder.remote_settings.find(items[i].key);
         KeySettings settings = listed == folder.remote_settings.end() ? KeySettings{} : listed->second;
@@ -349,14 +361,15 @@ Result<KeystoreLoad> open_all(const KeyFolder& folder, const KeystoreSource& sou
             source.on_wrong_password(*item.found);
     }
     const char* advice = source.password_file.empty() ? "" : "; omit --password-file if the key folder has its own passwords";
-    problems = find_problems(items, doubles == Doubles::kRefuse, advice);
-    if (!problems.empty()) return failure(ErrorCode::kInvalidArgument, join_lines(problems));
     KeystoreLoad load;
+    problems = find_problems(items, doubles == Doubles::kRefuse, advice, source.skips_faults ? &load.faults : nullptr);
+    if (!problems.empty() && !source.skips_faults) return failure(ErrorCode::kInvalidArgument, join_lines(problems));
     keep(items, vault, folder, load);
-    if (load.loaded.keys.empty() && !source.may_be_empty) {
+    if (load.loaded.keys.empty() && load.faults.empty() && !source.may_be_empty) {
         return failure(ErrorCode::kNotFound, "all keys in the directory are disabled");
     }
     load.warnings = find_warnings(folder, load.loaded.vault, readable_by_others);
+    std::ranges::move(problems, std::back_inserter(load.warnings));
     if (!saved)
         load.warnings.push_back("cannot save the key cache, so the next start will be slow again: " + saved.error().message);
     load.opened_before = opened.known();
@@ -368,6 +381,7 @@ Result<KeystoreLoad> open_all(const KeyFolder& folder, const KeystoreSource& sou
 
 void log_load(const KeystoreLoad& load) {
     for (const std::string& warning : load.warnings) log_warn("{}", warning);
+    for (const KeystoreFault& fault : load.faults) log_error("Cannot load a keystore: {}", fault.reason);
     log_info("{} loaded", count_text(load.loaded.keys.size(), "key"));
     if (load.opened_before > 0)
         log_info("{} loaded from the key cache", count_text(load.opened_before, "keystore was", "keystores were"));

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <set>
 #include <stop_token>
 #include <string>
@@ -32,6 +33,13 @@ struct KeystoreSource {
     bool may_be_empty{false};             // that there is no key, or none that is enabled, is no failure
     SettingsHistory history{};            // its copies are brought up to date, unless `only_read`
     std::function<void(const FoundKey&)> on_wrong_password{};  // may be empty
+    // A keystore that cannot be opened goes to KeystoreLoad::faults, and a key that appears twice is loaded once.
+    bool skips_faults{false};
+};
+
+struct KeystoreFault {
+    std::optional<PublicKey> key;  // none if the file is too damaged to name it
+    std::string reason;            // names the file
 };
 
 struct KeystoreLoad {
@@ -46,9 +54,10 @@ struct KeystoreLoad {
     std::set<std::filesystem::path> settings_files{};                  // see SettingsHistory::used_before
     std::string settings_problem{};                                    // see KeyFolder::settings_problem
     std::vector<PublicKey> unused_keystores{};                         // see KeyFolder::disabled_files
+    std::vector<KeystoreFault> faults{};                               // see KeystoreSource::skips_faults
 };
 
-// Says in the log what was loaded, and the warnings.
+// Says in the log what was loaded, and the warnings and faults.
 void log_load(const KeystoreLoad& load);
 
 // An ordinary keystore takes 256 MiB while it is decrypted, and the machine's beacon nodes need theirs: no more threads than

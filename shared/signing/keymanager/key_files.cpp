@@ -98,6 +98,14 @@ Result<DecryptedKey> open_key(const EncryptedKey& sealed) {
     return opened;
 }
 
+Result<DecryptedKey> open_key(const EncryptedKey& sealed, const PublicKey& key) {
+    const std::string subject = "the keystore of " + to_hex(key);
+    Result<DecryptedKey> opened = open_key(sealed);
+    if (!opened) return with_context(subject, opened.error());
+    if (opened.value().key != key) return failure(ErrorCode::kMalformed, subject + " contains a different key");
+    return opened;
+}
+
 Result<KeyRegistry> KeyFiles::load_registry(const std::string& owner) const {
     // Read first, because a migration that runs meanwhile removes them after it has written the database.
     Result<KeyRegistry> books = load_books(folder_, owner);
@@ -207,18 +215,19 @@ signing::FoundKey KeyFiles::files_of(const PublicKey& key) const {
     return {keystore_of(key), signing::KeyForm::kKeystore, kStoreOrigin, key, {password_of(key)}, {}, {}};
 }
 
-Result<signing::LoadedKeys> KeyFiles::load_keys(const KeyRegistry& registry) const {
+Result<signing::KeystoreLoad> KeyFiles::load_keys(const KeyRegistry& registry, bool skips_faults) const {
     constexpr std::size_t kMessageBytesMax = 2000;
     signing::KeyFolder folder;
     for (const PublicKey& key : registry.in_state(KeyState::kUsed)) {
         if (!registry.find(key)->remote) folder.keys.push_back(files_of(key));
     }
-    if (folder.keys.empty()) return signing::LoadedKeys{};
+    if (folder.keys.empty()) return signing::KeystoreLoad{};
     signing::KeystoreSource source;
     source.threads = usable_cpus();
     source.beside_others = true;
+    source.skips_faults = skips_faults;
     Result<signing::KeystoreLoad> load = signing::open_keys(folder, source, signing::startup_progress());
-    if (load) return std::move(load.value().loaded);
+    if (load) return load;
     return failure(ErrorCode::kMalformed, "cannot read a key that was imported through the Keymanager API: " +
                                               shortened(load.error().message, kMessageBytesMax));
 }

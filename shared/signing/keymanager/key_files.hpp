@@ -11,7 +11,7 @@
 #include "shared/signing/key_folder.hpp"
 #include "shared/signing/key_storage.hpp"
 #include "shared/signing/keymanager/key_registry.hpp"
-#include "shared/signing/local_door.hpp"
+#include "shared/signing/keystore_directory.hpp"
 
 namespace holdfast::keymanager {
 
@@ -38,6 +38,9 @@ struct DecryptedKey {
 // Derives the public key instead of trusting the keystore's. Returns kRefused for a wrong password and kMalformed for an
 // invalid keystore. Slow.
 [[nodiscard]] Result<DecryptedKey> open_key(const EncryptedKey& sealed);
+
+// The same for a keystore that must contain `key`.
+[[nodiscard]] Result<DecryptedKey> open_key(const EncryptedKey& sealed, const PublicKey& key);
 
 // The store's name within an instance's data directory.
 inline constexpr const char* kStoreFolder = "keymanager";
@@ -69,8 +72,8 @@ public:
     [[nodiscard]] Result<void> store(std::span<const signing::KeyToStore> batch) const;
     [[nodiscard]] Result<EncryptedKey> read(const PublicKey& key) const;
     [[nodiscard]] Result<void> remove(const PublicKey& key) const;
-    // Loads the local keys that the registry marks as used. Returns kMalformed if one cannot be decrypted.
-    [[nodiscard]] Result<signing::LoadedKeys> load_keys(const KeyRegistry& registry) const;
+    // Loads the local keys that the registry marks as used. Without `skips_faults`, one that cannot be decrypted is kMalformed.
+    [[nodiscard]] Result<signing::KeystoreLoad> load_keys(const KeyRegistry& registry, bool skips_faults) const;
     // Removes the files of keys that the registry records as deleted, and temporary files.
     void remove_deleted(const KeyRegistry& registry) const;
     // The keys that have a keystore here, but no row for it, as after an interrupted import. They do not sign.
