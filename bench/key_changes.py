@@ -1,6 +1,8 @@
-"""Measures changes of keys and settings in a pair, in real time.
+"""Measures changes of keys and settings in a pair, in real time. Fleet runs in virtual time, and needs a dev build.
 
-    HOLDFAST_BIN=build/dev/bin PYTHONPATH=tests:tests/scenarios python3 bench/key_changes.py
+    export PYTHONPATH=tests:tests/scenarios:tests/end_to_end:packaging
+    HOLDFAST_BIN=build/release/bin python3 bench/key_changes.py OneSetting ManyKeys
+    HOLDFAST_BIN=build/dev/bin python3 bench/key_changes.py Fleet
 """
 
 import hashlib
@@ -14,6 +16,7 @@ import unittest
 from typing import Any
 from unittest import mock
 
+import key_moves_test
 from harness import http_json
 from harness.processes import free_port, wait_until
 from harness.remote_signer import RemoteSigner, mock_signer_argv
@@ -121,6 +124,11 @@ class ManyKeys(PairBenchmark):
         print(f"added in {added - began:.0f} s, deleted in {time.time() - added:.0f} s; {moves} moves; longest iteration {longest:.0f} ms")
         self.assertEqual(moves, 0)
         self.assertLess(longest, LIMIT_MS)
+
+
+class Fleet(key_moves_test.CustomersMove):
+    leaving, staying, arriving = range(100), range(100, 2000), range(2000, 2500)
+    validators = arriving.stop
 
 
 if __name__ == "__main__":

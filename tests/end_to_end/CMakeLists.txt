@@ -12,6 +12,7 @@ foreach(name
     holdfast_python_test(end_to_end_${name} MODULE ${name}_test LABELS process end_to_end)
 endforeach()
 holdfast_python_test(end_to_end_key_life MODULE key_life_test LABELS process end_to_end)
+holdfast_python_test(end_to_end_key_moves MODULE key_moves_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_fleet MODULE fleet_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_bounds MODULE bounds_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_burned_fees MODULE burned_fees_test LABELS process end_to_end)

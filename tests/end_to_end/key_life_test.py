@@ -1,124 +1,73 @@
-"""A key has one life cycle, whatever its source: it is used, vanishes, returns, is deleted and moves to another client."""
+"""A key has one life cycle, whatever its source and whichever instance is on duty. A fault of one key stops only that key."""
 
-import json
 import pathlib
-import re
 import shutil
-from typing import Any
+from collections.abc import Callable
 
-from harness import clock, http_json
-from harness.cluster import Instance, Primary
-from harness.processes import free_port
-from harness.remote_signer import RemoteSigner, mock_signer_argv
-from harness.rig import FEE_RECIPIENT, RigTest
+from harness import clock
+from harness.keyed_pair import KeyedPairTest
 
-TOKEN = "5" * 64
 # Validators 0 to 5 have keystores. Validator 6 stays at the signer, whose list must not be empty.
 SUBJECT = 7
 OTHERS = set(range(SUBJECT))
+WITHOUT_SUBJECT, WITH_SUBJECT = range(6, SUBJECT), range(6, SUBJECT + 1)
+# Who attests, and the problems.
+State = tuple[set[int], set[str]]
+IN_USE: State = (OTHERS | {SUBJECT}, set())
+STOPPED: State = (OTHERS, set())
+MISSING: State = (OTHERS, {"keys_missing"})
 
 
-class KeyLifeTest(RigTest):
-    """A pair whose validator 7 comes from the signer's list, unless a subclass says otherwise."""
+class KeyLifeTest(KeyedPairTest):
+    """A pair that lacks validator 7. A subclass says how its source adds, loses and regains that key."""
 
-    nodes = 2
     validators = 8
-    members = quorum = 1
-    sim_options = ("--others", 128)
-    on_duty = "primary"
+    at = "primary"  # is on duty, and gets the operator's requests
     endpoint = "remotekeys"
-    in_folder = False
     options: tuple[str, ...] = ()
 
     def start_instances(self) -> None:
         self.keys = self.chain.public_keys()
         self.aside = pathlib.Path(self.make_directory("aside"))
-        self.move_keystore(6, self.keystores, self.aside)
-        if not self.in_folder:
-            self.move_keystore(SUBJECT, self.keystores, self.aside)
-        self.signer = self.start_signer("signer", 6, 1 if self.in_folder else 2)
-        token = pathlib.Path(self.run_.path("token"))
-        token.write_text(TOKEN, encoding="ascii")
-        token.chmod(0o600)
-        self.ports = {name: free_port() for name in ("primary", "secondary")}
-        options = {
-            f"{name}_options": [
-                *("--remote-signer", self.signer.url, *self.source_options()),
-                *("--data-dir", self.make_directory(name)),
-                *("--fee-recipient", FEE_RECIPIENT, "--external-monitoring"),
-                *("--keymanager-listen", f"127.0.0.1:{port}"),
-                *("--keymanager-token-file", str(token), *self.options),
-            ]
-            for name, port in self.ports.items()
-        }
-        self.start_pair(**options)
+        for index in WITH_SUBJECT:
+            self.move_files(f"keystore-{index:04}.*", pathlib.Path(self.keystores), self.aside)
+        options = {name: [*self.source_options(), *self.options] for name in ("primary", "secondary")}
+        options[self.at] += ["--proposer-settings", self.write_settings(enabled=True)]
+        if self.at == "secondary":
+            options["secondary"] += ["--failback", "manual"]
+        self.start_keyed_pair(WITHOUT_SUBJECT, **options)
 
     def source_options(self) -> list[str]:
         return []
 
-    def start_signer(self, name: str, first: int, count: int) -> RemoteSigner:
-        return RemoteSigner(self.run_, name, mock_signer_argv(self.chain, first, count))
-
-    @staticmethod
-    def move_keystore(index: int, source: Any, target: Any) -> None:
-        for file in pathlib.Path(source).glob(f"keystore-{index:04}.*"):
-            shutil.move(file, target)
-
-    def signer_holds(self, first: int, count: int) -> None:
-        self.signer.kill()
-        self.signer.restart(mock_signer_argv(self.chain, first, count))
+    def add(self) -> None:
+        self.set_present(True)
 
     def set_present(self, present: bool) -> None:
-        self.signer_holds(6, 2 if present else 1)
+        self.signer_holds(WITH_SUBJECT if present else WITHOUT_SUBJECT)
 
-    def write_list(self, indices: list[int]) -> str:
-        file = pathlib.Path(self.run_.path("signer-keys"))
-        file.write_text("".join(self.keys[i] + "\n" for i in indices), encoding="ascii")
-        return str(file)
+    @staticmethod
+    def move_files(pattern: str, source: pathlib.Path, target: pathlib.Path) -> None:
+        for file in source.glob(pattern):
+            shutil.move(file, target)
 
-    def api(self, method: str, path: str, body: object = None) -> Any:
-        url = f"http://127.0.0.1:{self.ports[self.on_duty]}/eth/v1/{path}"
-        headers = {"Authorization": "Bearer " + TOKEN}
-        status, text = http_json.request(method, url, body, 120, headers)
-        self.assertEqual(status, 200, text)
-        return json.loads(text)["data"]
+    def write_settings(self, enabled: bool) -> str:
+        return self.write("settings.toml", f'[keys."{self.keys[SUBJECT]}"]\nenabled = {str(enabled).lower()}\n')
 
-    def restart_pair(self) -> None:
-        for instance in reversed(self.pair.both):
-            instance.process.stop(90)
-            instance.start().wait_ready(600)
-            clock.sleep(30)
+    def move_duty(self) -> None:
+        instance = getattr(self, self.at)
+        if not instance.active():
+            self.pair.hand_over(instance)
 
-    def start_other_client(self, first: int, count: int) -> Instance:
-        """Its beacon node is late, so that its head votes differ from ours."""
-        self.chain.faults(1, lag_ms=self.slot_ms // 2)
-        signer = self.start_signer("other-signer", first, count)
-        options = ["--remote-signer", signer.url, "--fee-recipient", FEE_RECIPIENT]
-        options += ["--doppelganger-detection", "off"]
-        cluster = self.make_cluster("other").start()
-        return Primary(
-            self.run_, self.chain.nodes[1:], None, cluster, options, instance="other"
-        )
-
-    def problems(self) -> set[str]:
-        pattern = r'(?m)^holdfast_problem\{.*\bcode="(\w+)"'
-        return {
-            code for one in self.pair.both for code in re.findall(pattern, one.metrics())
-        }
-
-    def state_after(self, epochs: int) -> tuple[set[int], set[str]]:
-        """Who attests in the last of these epochs, and the problems after it."""
-        return self.attested(self.next_epoch() + epochs - 1), self.problems()
-
-    def life(self) -> None:
-        everyone = (OTHERS | {SUBJECT}, set())
-        missing = (OTHERS, {"keys_missing"})
-        self.assertEqual(self.state_after(4), everyone)
-
-        self.set_present(False)
-        self.assertEqual(self.state_after(6), missing)
+    def restart(self) -> None:
         self.restart_pair()
-        self.assertEqual(self.state_after(6), missing)
+        self.move_duty()
+
+    def enable(self) -> None:
+        self.write_settings(enabled=True)
+        self.restart()
+
+    def assert_reported_as_missed(self) -> None:
         for instance in self.pair.both:
             self.assertIn(self.keys[SUBJECT], instance.ask("/status")[1])
         self.assertRegex(
@@ -126,107 +75,210 @@ class KeyLifeTest(RigTest):
             r'(?m)^duty_missed_total\{.*"attestation".*"signing_failed"\} [1-9]',
         )
 
-        self.set_present(True)
-        self.assertEqual(self.state_after(8), everyone)
+    def delete(self) -> None:
+        self.change_keys(self.at, "DELETE", self.endpoint, {"pubkeys": [self.keys[SUBJECT]]})
+        for name in self.ports:
+            self.assertNotIn(self.keys[SUBJECT], str(self.api(name, "GET", self.endpoint)))
 
-        if self.on_duty == "secondary" and not self.secondary.active():
-            self.pair.hand_over(self.secondary)
-        deleted = self.api("DELETE", self.endpoint, {"pubkeys": [self.keys[SUBJECT]]})
-        self.assertEqual([one["status"] for one in deleted], ["deleted"])
-        self.assertNotIn(self.keys[SUBJECT], str(self.api("GET", self.endpoint)))
-        self.assertEqual(self.state_after(2), (OTHERS, set()))
-        self.start_other_client(SUBJECT, 1)
-        self.restart_pair()
-        self.assertEqual(self.state_after(4), everyone)
+    def life(self) -> None:
+        # The last column is the state after that many epochs. Once the key has moved away, the other client attests with it.
+        steps: list[tuple[str, Callable[[], object], int, State]] = [
+            ("add", self.add, 6, IN_USE),
+            ("disable", lambda: self.write_settings(enabled=False), 2, STOPPED),
+            ("restart while disabled", self.restart, 2, STOPPED),
+            ("enable", self.enable, 5, IN_USE),
+            ("vanish", lambda: self.set_present(False), 5, MISSING),
+            ("restart while missing", self.restart, 5, MISSING),
+            ("return", lambda: self.set_present(True), 7, IN_USE),
+            ("delete", self.delete, 2, STOPPED),
+            ("move away", lambda: self.start_other_client(range(SUBJECT, SUBJECT + 1)), 3, IN_USE),
+            ("restart after the move", self.restart, 3, IN_USE),
+        ]
+        for name, action, epochs, expected in steps:
+            self.move_duty()
+            action()
+            self.assertEqual(self.state_after(epochs), expected, name)
+            if expected == MISSING:
+                self.assert_reported_as_missed()
 
 
-class FromFolder(KeyLifeTest):
+class InFolder(KeyLifeTest):
     endpoint = "keystores"
-    in_folder = True
 
     def set_present(self, present: bool) -> None:
-        folders = (self.aside, self.keystores)
-        self.move_keystore(SUBJECT, *(folders if present else reversed(folders)))
-        self.restart_pair()
-
-    def test_life(self) -> None:
-        self.life()
+        folders = (self.aside, pathlib.Path(self.keystores))
+        self.move_files(f"keystore-{SUBJECT:04}.*", *(folders if present else folders[::-1]))
+        self.restart()
 
 
-class FromSignersList(KeyLifeTest):
-    on_duty = "secondary"
+class ImportedKeystore(KeyLifeTest):
+    endpoint = "keystores"
 
-    def test_life(self) -> None:
-        self.life()
+    def add(self) -> None:
+        keystore, password = (self.aside / f"keystore-{SUBJECT:04}.{end}" for end in ("json", "txt"))
+        body = {"keystores": [keystore.read_text("utf-8")], "passwords": [password.read_text("utf-8").strip()]}
+        self.change_keys(self.at, "POST", "keystores", body)
+
+    def store_of(self, name: str) -> pathlib.Path:
+        return pathlib.Path(self.run_.path(name), "keymanager", "keys")
+
+    def set_present(self, present: bool) -> None:
+        for name in self.ports:
+            folders = (self.aside / name, self.store_of(name))
+            folders[0].mkdir(exist_ok=True)
+            self.move_files(self.keys[SUBJECT] + ".*", *(folders if present else folders[::-1]))
+        self.restart_both_at_once()
+
+    def restart_both_at_once(self) -> None:
+        for instance in reversed(self.pair.both):
+            instance.process.stop(90)
+        for instance in self.pair.both:
+            instance.start().wait_ready(600)
+        clock.sleep(30)
+        self.move_duty()
 
 
-class FromListFile(KeyLifeTest):
+class InListFile(KeyLifeTest):
     def source_options(self) -> list[str]:
-        return ["--remote-signer-keys", self.write_list([6, SUBJECT])]
+        return ["--remote-signer-keys", self.write_list(WITHOUT_SUBJECT)]
 
-    def test_life(self) -> None:
-        self.life()
+    def add(self) -> None:
+        self.set_present(True)
+        self.write_list(WITH_SUBJECT)
+
+
+class ImportedRemoteKey(KeyLifeTest):
+    def source_options(self) -> list[str]:
+        return ["--remote-signer-keys", self.keys[6]]
+
+    def add(self) -> None:
+        self.set_present(True)
+        self.change_keys(self.at, "POST", "remotekeys", {"remote_keys": [{"pubkey": self.keys[SUBJECT]}]})
+
+
+SOURCES = {
+    "Folder": InFolder,
+    "ApiKeystore": ImportedKeystore,
+    "SignersList": KeyLifeTest,
+    "ListFile": InListFile,
+    "ApiRemoteKey": ImportedRemoteKey,
+}
+globals().update(
+    (name, type(name, (base,), {"at": at, "test_life": KeyLifeTest.life, "__module__": __name__}))
+    for source, base in SOURCES.items()
+    for at in ("primary", "secondary")
+    for name in [f"{source}At{at.title()}"]
+)
+
+
+class ListFileEdits(InListFile):
+    def setUp(self) -> None:
+        super().setUp()
+        self.add()
+        self.assertEqual(self.state_after(6), IN_USE)
 
     def test_the_file_is_followed_and_an_empty_one_is_no_instruction(self) -> None:
-        self.state_after(3)
-        self.write_list([6])
-        self.assertEqual(self.state_after(3), (OTHERS, set()))
+        self.write_list(WITHOUT_SUBJECT)
+        self.assertEqual(self.state_after(3), STOPPED)
         self.write_list([])
         self.restart_pair()
         attested, problems = self.state_after(4)
         self.assertEqual((attested, len(problems)), (OTHERS, 1))
-        self.write_list([6, SUBJECT])
-        self.assertEqual(self.state_after(6), (OTHERS | {SUBJECT}, set()))
+        self.write_list(WITH_SUBJECT)
+        self.assertEqual(self.state_after(6), IN_USE)
 
     def test_a_key_that_left_its_signer_halts_only_itself(self) -> None:
-        self.state_after(4)
         self.set_present(False)
         self.state_after(4)
-        self.start_other_client(SUBJECT, 1)
+        self.start_other_client(range(SUBJECT, SUBJECT + 1))
         self.assertEqual(self.state_after(6), (OTHERS | {SUBJECT}, {"halted"}))
 
     def test_a_silent_signer_still_holds_its_keys(self) -> None:
-        self.state_after(4)
         self.signer.kill()
         self.state_after(4)
-        self.start_other_client(SUBJECT, 1)
+        self.start_other_client(range(SUBJECT, SUBJECT + 1))
         self.assertEqual(self.state_after(6)[0], {SUBJECT})
 
 
-class FromApi(KeyLifeTest):
-    on_duty = "secondary"
+class DamagedInFolder(InFolder):
+    def test_each_fault_stops_only_its_key(self) -> None:
+        self.state_after(3)
+        folder = pathlib.Path(self.keystores)
+        intact = {file: file.read_bytes() for file in folder.iterdir()}
+        (folder / "keystore-0000.txt").write_text("not the password")
+        (folder / "keystore-0001.txt").unlink()
+        (folder / "keystore-0002.json").write_text('{"crypto": 1')
+        (folder / "keystore-0003.json").write_text("")
+        for end in ("json", "txt"):
+            shutil.copy(folder / f"keystore-0004.{end}", folder / f"again.{end}")
+        self.restart()
+        self.assertEqual(self.state_after(3), ({4, 5, 6}, {"keys_missing"}))
+        self.assertRegex(self.primary.ask("/status")[1], r"4 keystores cannot be loaded, first .*0000.json: wrong password")
+        for file, content in intact.items():
+            file.write_bytes(content)
+        self.restart()
+        self.assertEqual(self.state_after(6), STOPPED)
 
-    def source_options(self) -> list[str]:
-        return ["--remote-signer-keys", self.keys[6]]
+    def test_a_key_that_has_never_loaded_is_a_problem_until_it_is_deleted(self) -> None:
+        (self.aside / f"keystore-{SUBJECT:04}.txt").write_text("not the password")
+        self.add()
+        self.assertEqual(self.state_after(5), MISSING)
+        self.delete()
+        self.assertEqual(self.state_after(2), STOPPED)
 
-    def test_life(self) -> None:
-        added = self.api(
-            "POST", "remotekeys", {"remote_keys": [{"pubkey": self.keys[SUBJECT]}]}
-        )
-        self.assertEqual([one["status"] for one in added], ["imported"])
-        self.life()
+
+class DamagedInStore(ImportedKeystore):
+    def setUp(self) -> None:
+        super().setUp()
+        self.add()
+        self.assertEqual(self.state_after(6), IN_USE)
+
+    def damage(self, name: str) -> None:
+        (self.store_of(name) / (self.keys[SUBJECT] + ".txt")).write_text("not the password")
+
+    def test_the_other_instances_copy_replaces_it_at_a_start(self) -> None:
+        self.damage("primary")
+        self.restart_both_at_once()
+        self.assertEqual(self.state_after(6), IN_USE)
+        self.secondary.process.stop(90)
+        self.primary.process.stop(90)
+        self.primary.start().wait_ready(600)
+        self.assertEqual(self.attested(self.next_epoch() + 3), IN_USE[0])
+
+    def test_an_import_replaces_it_at_both_instances(self) -> None:
+        for name in self.ports:
+            self.damage(name)
+        self.restart_both_at_once()
+        self.assertEqual(self.state_after(3), MISSING)
+        self.add()
+        self.assertEqual(self.state_after(6), IN_USE)
+
+    def test_key_sync_goes_on_without_it(self) -> None:
+        self.damage("primary")
+        self.secondary.process.stop(90)
+        self.damage("secondary")
+        self.secondary.start().wait_ready(600)
+        self.api("primary", "DELETE", "keystores", {"pubkeys": [self.keys[0]]})
+        self.assertNotIn(self.keys[0], str(self.api("secondary", "GET", "keystores")))
+        self.assertEqual(self.state_after(2)[0], IN_USE[0] - {0})
+        self.assertIn("a stored keystore is damaged", self.primary.ask("/status")[1])
+        self.add()
+        self.assertEqual(self.state_after(6), (IN_USE[0] - {0}, set()))
 
 
 class WithoutHistory(KeyLifeTest):
     options = ("--require-history", "--new-validators")
 
-    def start_signer(self, name: str, first: int, count: int) -> RemoteSigner:
-        return super().start_signer(name, first, 1)
-
     def test_only_that_key_stops_until_its_history_is_imported(self) -> None:
         self.state_after(2)
-        other = self.start_other_client(SUBJECT, 1)
+        other = self.start_other_client(range(SUBJECT, SUBJECT + 1))
         self.state_after(3)
         other.process.stop(90)
-        self.chain.faults(1)
         for instance in self.pair.both:
             instance.process.stop(90)
         self.set_present(True)
         for instance in self.pair.both:
             instance.start()
         self.assertEqual(self.state_after(6), (OTHERS, {"history_missing"}))
-        history = self.run_.path("history.json")
-        cluster = self.run_.path("other.toml")
-        self.holdfast("protection", "export", "--while-signing", history, "--cluster", cluster)
-        self.protection("import", history)
-        self.assertEqual(self.state_after(7), (OTHERS | {SUBJECT}, set()))
+        self.import_history_of("other")
+        self.assertEqual(self.state_after(7), IN_USE)
