@@ -10,7 +10,7 @@ holdfast_module(instance_services
         keymanager/key_sync.cpp keymanager/local_api.cpp
         keymanager/manager.cpp keymanager/manager_sync.cpp keymanager/pairing.cpp keymanager/pairing_query.cpp
         keymanager/pairing_secret.cpp
-        keymanager/pending_changes.cpp keymanager/pending_message.cpp
+        keymanager/pending_changes.cpp keymanager/pending_message.cpp keymanager/source_without_urls.cpp
         keymanager/protectors.cpp keymanager/registry_writer.cpp keymanager/requests.cpp
         notify/dispatcher.cpp notify/events.cpp notify/message_queue.cpp notify/messages.cpp notify/milestones.cpp
         notify/lost_proposals.cpp

@@ -189,11 +189,11 @@ Task<void> PendingChanges::exchange(Protector& protector) {
 }
 
 Task<void> PendingChanges::merge(Protector& protector, protection::SealedMessage message) {
-    const auto open_message = [](const PairingKey& key, const protection::SealedMessage& sealed) -> Result<PendingMessage> {
-        HOLDFAST_TRY(const std::string text, key.decrypt(sealed.pairing_key, *sealed.sealed, SealPurpose::kPendingChanges));
-        return parse_pending(text);
+    const SourceRow* known = manager_.key_registry().find_source(kProposerSettingsSource, message.from);
+    auto work = [key = key_sync_.pairing_key(), message, known = known == nullptr ? std::nullopt : std::optional{*known}] {
+        const Result<std::string> text = key->decrypt(message.pairing_key, *message.sealed, SealPurpose::kPendingChanges);
+        return std::optional{text ? parse_pending(text.value(), known) : Result<PendingMessage>{text.error()}};
     };
-    auto work = [open_message, key = key_sync_.pairing_key(), message] { return std::optional{open_message(*key, message)}; };
     const std::optional<Result<PendingMessage>> opened = co_await manager_.dependencies().workers.run(std::move(work));
     if (!opened) co_return;
     if (!*opened) {

@@ -3,36 +3,39 @@
 #include <algorithm>
 #include <vector>
 
+#include "instance/keymanager/source_without_urls.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
-#include "shared/net/url.hpp"
 
 namespace holdfast::keymanager {
 
 namespace {
 
-// Also in a comment or an unused field. JSON may escape the slashes.
-bool contains_url(std::string_view text) {
-    constexpr std::size_t kSchemeSize = 10;
-    for (std::size_t at = text.find("http"); at != std::string_view::npos; at = text.find("http", at + 1)) {
-        std::string start{text.substr(at, kSchemeSize)};
-        std::erase(start, '\\');
-        if (net::Url{start}.is_http_or_https()) return true;
-    }
-    return false;
+void write_pending_source(JsonWriter& text, const PendingSource& source) {
+    write_row(text, source.row);
+    if (source.builders_digest) text.member("builders_digest", *source.builders_digest);
+}
+
+Result<PendingSource> read_pending_source(const Json::Value& object, const std::optional<SourceRow>& known) {
+    PendingSource source;
+    HOLDFAST_TRY(source.row, read_source_row(object));
+    if (!object.isMember("builders_digest")) return source;
+    HOLDFAST_TRY(source.builders_digest, parse_hex<Root>(text_in(object, "builders_digest")));
+    return keep_known_builders(std::move(source), known);
 }
 
 // Collects rendered rows until the message is full.
 struct PendingRows {
     std::size_t bytes_left{0};
     bool complete{true};
+    bool lacks_builders{false};  // of a source; only the recipient knows whether it has them already
     std::vector<std::string> sources{};
     std::vector<std::string> settings{};
 
-    template <class... Row>
-    void add(std::vector<std::string>& list, const Row&... row) {
+    template <class Write>
+    void add(std::vector<std::string>& list, Write write) {
         JsonWriter text;
-        text.object([&] { write_row(text, row...); });
+        text.object([&] { write(text); });
         std::string json = text.take();
         if (json.size() >= bytes_left) {
             complete = false;
@@ -45,12 +48,13 @@ struct PendingRows {
     void add_sources(const KeyRegistry::ChangeSet& unconfirmed, const char* option) {
         for (const SourceRow& row : unconfirmed.sources) {
             if (row.option != option) continue;
-            // A source applies whole or not at all.
-            if (contains_url(*row.text) || row.state == SourceRow::State::kTooLarge) {
+            const Result<PendingSource> source = remove_urls(row);
+            if (!source || row.state == SourceRow::State::kTooLarge) {
                 complete = false;
-            } else {
-                add(sources, row);
+                continue;
             }
+            lacks_builders = lacks_builders || source.value().builders_digest;
+            add(sources, [&source](JsonWriter& text) { write_pending_source(text, source.value()); });
         }
     }
 
@@ -64,7 +68,7 @@ struct PendingRows {
             row.changed.at(index) = 0;
             if (row.changed == ChoiceRow{}.changed) return;
         }
-        add(settings, key, row);
+        add(settings, [&](JsonWriter& text) { write_row(text, key, row); });
     }
 };
 
@@ -93,15 +97,17 @@ PendingText render_pending(const KeyRegistry::ChangeSet& unconfirmed, std::size_
         text.list("sources", rows.sources, [&](const std::string& row) { text.splice(row); });
         text.list("settings", rows.settings, [&](const std::string& row) { text.splice(row); });
     });
-    return {text.take(), rows.complete};
+    return {text.take(), rows.complete && !rows.lacks_builders};
 }
 
-Result<PendingMessage> parse_pending(const std::string& json) {
+Result<PendingMessage> parse_pending(const std::string& json, const std::optional<SourceRow>& known) {
     HOLDFAST_TRY(const Json::Value object, parse_object(json));
     PendingMessage message{.complete = bool_in(object, "complete")};
     HOLDFAST_TRY(message.changes.upto, required_number(object, "upto"));
     for (const Json::Value& one : items(object["sources"])) {
-        HOLDFAST_TRY(message.changes.sources.emplace_back(), read_source_row(one));
+        HOLDFAST_TRY(PendingSource source, read_pending_source(one, known));
+        message.complete = message.complete && !source.builders_digest;
+        message.changes.sources.push_back(std::move(source.row));
     }
     for (const Json::Value& one : items(object["settings"])) {
         HOLDFAST_TRY(message.changes.choices.emplace_back(), read_choice_row(one));

@@ -226,7 +226,7 @@ void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks, bool on
         checks.push_back({.id = health::Check::kKeymanager,
                           .detail =
                               "the other instance has changed settings that could not wait at the protectors, because they "
-                              "are too large or contain a URL",
+                              "are too large or name builders",
                           .problem = on_duty ? std::optional{health::ProblemCode::kChangesMissing} : std::nullopt});
         return;
     }

@@ -226,7 +226,8 @@ bool KeyRegistry::publish(const std::string& option, const SourceVersion& versio
     row.state = fits_key_sync(*version.text) ? SourceRow::State::kFollowed : SourceRow::State::kTooLarge;
     if (row.state == SourceRow::State::kFollowed) row.text = version.text;
     row.digest = version.digest;
-    row.stamp = stamp_after(row.stamp, version.date);
+    // The number before it is for the same version without URLs, which waits at the protectors.
+    row.stamp = stamp_after(stamp_after(row.stamp, {}), version.date);
     return merge(row, {});
 }
 

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <format>
 #include <memory>
 #include <optional>
 #include <string>
@@ -13,6 +14,7 @@
 #include "instance/keymanager/pairing_secret.hpp"
 #include "instance/keymanager/pending_message.hpp"
 #include "shared/base/file.hpp"
+#include "shared/duties/registry/received_source.hpp"
 #include "tests/instance/keymanager/managed_instance.hpp"
 
 namespace holdfast::keymanager {
@@ -164,6 +166,103 @@ TEST_F(KeySyncTest, APendingMessageHasNoUrl_AndDisabledKeysAndFeeRecipientsComeF
     secondary.manager->merge_pending("primary", registry.since(0, "", SIZE_MAX));
     EXPECT_EQ(secondary.manager->key_registry().choice(key_of(1)), registry.choice(key_of(1))) << "the whole row completes it";
     EXPECT_FALSE(secondary.manager->has_partner());
+}
+
+// The primary follows a file, and the secondary reads it from the protectors. All versions have the same modification time.
+struct PendingFile : ::testing::Test {
+    KeyRegistry sender{"primary"};
+    KeyRegistry recipient{"secondary"};
+
+    void edit(const std::string& text) { sender.publish(kProposerSettingsSource, make_source_version(text, {})); }
+    [[nodiscard]] const SourceRow& original() const { return *sender.find_source(kProposerSettingsSource, "primary"); }
+    [[nodiscard]] duties::ProposerFile received() const {
+        return duties::parse_received(*recipient.received_source(kProposerSettingsSource)).value();
+    }
+    // Returns whether the recipient has all changes.
+    bool pass_through_protectors() {
+        const std::string json = render_pending(sender.since(0, "", SIZE_MAX)).json;
+        EXPECT_THAT(json, ::testing::Not(::testing::ContainsRegex("http|\\.test|0xabcdef")));
+        const SourceRow* known = recipient.find_source(kProposerSettingsSource, "primary");
+        const PendingMessage message = parse_pending(json, known == nullptr ? std::nullopt : std::optional{*known}).value();
+        for (const SourceRow& row : message.changes.sources) recipient.merge(row, "primary");
+        return message.complete;
+    }
+    void expect_all_settings() const {
+        const duties::ProposerFile wanted = duties::parse_received(original()).value();
+        EXPECT_EQ(received().by_key, wanted.by_key);
+        EXPECT_EQ(received().defaults, wanted.defaults);
+        EXPECT_EQ(received().disabled, wanted.disabled);
+        EXPECT_EQ(received().builders, wanted.builders);
+    }
+    // `file` renders a version with this fee recipient for the first key, and this URL for its builders.
+    void check_format(std::string (*file)(const Address&, const std::string&)) {
+        edit(file(Address{{1}}, "https://first.test"));
+        EXPECT_FALSE(pass_through_protectors()) << "it has no builders yet";
+        EXPECT_EQ(received().by_key.at(key_of(0)).fee_recipient, Address{{1}});
+        EXPECT_TRUE(recipient.merge(original(), "primary")) << "key sync replaces it";
+
+        edit(file(Address{{2}}, "https://first.test"));
+        EXPECT_TRUE(pass_through_protectors());
+        expect_all_settings();
+        const duties::ProposerFile before = received();
+
+        edit(file(Address{{3}}, "https://second.test"));
+        for (int i = 0; i < 2; ++i) EXPECT_FALSE(pass_through_protectors()) << "also after a restart";
+        EXPECT_EQ(received().by_key.at(key_of(0)).fee_recipient, Address{{3}});
+        EXPECT_EQ(received().by_key.at(key_of(0)).builder_config, before.by_key.at(key_of(0)).builder_config);
+        EXPECT_TRUE(recipient.merge(original(), "primary"));
+        EXPECT_TRUE(pass_through_protectors()) << "an old message undoes nothing";
+        expect_all_settings();
+    }
+};
+
+TEST_F(PendingFile, InTomlArrivesWithoutUrls) {
+    check_format([](const Address& address, const std::string& url) {
+        return std::format(R"([keys."{0}"]
+fee_recipient = "{2}"
+gas_limit = 7
+graffiti = "a \"b\""
+builder_boost_factor = "always"
+builder_config = {{min_bid = 5, builders = [{{url = "{3}/own"}}]}}
+[keys."{1}"]
+enabled = false
+[[builders]]
+url = "{3}"
+auth_data = "0xabcdef"
+builder_pubkeys = ["{1}"]
+min_bid = 9
+)",
+                           to_hex(key_of(0)), to_hex(key_of(1)), to_hex(address), url);
+    });
+}
+
+TEST_F(PendingFile, AsAProposerConfigurationArrivesWithoutUrls) {
+    check_format([](const Address& address, const std::string& url) {
+        return std::format(R"(proposer_config:
+  "{0}":
+    fee_recipient: "{2}"
+    graffiti: "a: b"
+    strict_fee_recipient_check: true
+    builder: {{gas_limit: 7, min_bid: 5, selection: builderalways, builders: [{{url: "{3}/own"}}]}}
+  "{1}":
+    builder: {{builders: []}}
+default_config:
+  fee_recipient: "{2}"
+  builder: {{builders: [{{url: "{3}", auth_data: "0xabcdef"}}]}}
+)",
+                           to_hex(key_of(0)), to_hex(key_of(1)), to_hex(address), url);
+    });
+}
+
+TEST_F(PendingFile, WithUrlsThatHaveNoEffectIsComplete) {
+    edit(std::format(R"({{"default_config": {{"fee_recipient": "{}", "builder": {{"relays": ["https:\/\/relay.test"]}}}}}})",
+                     to_hex(Address{{1}})));
+    EXPECT_TRUE(render_pending(sender.since(0, "", SIZE_MAX)).complete);
+    EXPECT_TRUE(pass_through_protectors());
+    expect_all_settings();
+    edit(std::format("# See https://wiki.test\n[keys.\"{}\"]\nenabled = false\n", to_hex(key_of(0))));
+    EXPECT_TRUE(pass_through_protectors());
+    expect_all_settings();
 }
 
 TEST(PairingKeys, AMessageOpensOnlyForItsPurpose) {
