@@ -10,7 +10,7 @@ CommandGroup keys_group() {
              {"import", "copy keys, settings and slashing-protection data into a key folder", run_keys_import},
              {"backup", "copy keys with their passwords, settings and slashing-protection data into a folder", run_keys_backup},
              {"delete", "stop signing with keys, and export them for another client", run_keys_delete},
-             {"pair", "let a replaced machine synchronise Keymanager API keys with the other instance", run_keys_pair}},
+             {"pair", "let a new or replaced machine synchronise Keymanager API keys with the other instance", run_keys_pair}},
             "Examples:\n"
             "  holdfast keys list --keystores /var/lib/lighthouse/validators\n"
             "  sudo holdfast keys add --from /var/lib/lighthouse/validators --slashing-protection-file export.json\n"};

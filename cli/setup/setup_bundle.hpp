@@ -38,6 +38,9 @@ inline constexpr const char* kSecondInstance = "secondary";
 // The listen address for that host: the host itself, or all interfaces if it is a name.
 [[nodiscard]] std::string listen_text(const std::string& host, std::uint64_t port);
 
+// In the archive of a growth or a replacement: the other instance's public pairing key, which the new instance approves.
+inline constexpr const char* kPackedPartnerKey = "survivor.txt";
+
 struct SetupBundle {
     std::string host;
     MachinePlan plan{};

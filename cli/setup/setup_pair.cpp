@@ -1,4 +1,5 @@
 // `holdfast setup pair`: creates an archive for each machine of a new pair.
+#include <openssl/rand.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -17,6 +18,7 @@
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/setup_bundle.hpp"
 #include "cli/setup/setup_commands.hpp"
+#include "shared/base/assert.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/output.hpp"
 #include "shared/base/program.hpp"
@@ -54,6 +56,8 @@ struct SetupPairOptions {
         return own_nodes.at(instance).empty() ? flags.beacon_nodes : own_nodes.at(instance);
     }
     [[nodiscard]] fs::path record() const { return fs::path{folder} / "inputs.toml"; }
+    // Outside the cluster folder, so that the certificates and their backups are not enough to pair.
+    [[nodiscard]] fs::path pairing_secret() const { return fs::path{folder} / "first-pairing-secret"; }
 
     void declare(OptionSet& set) {
         set.text({.name = "dir", .value = "DIR", .help = "folder for the archives"}, folder);
@@ -126,6 +130,7 @@ std::vector<SetupBundle> bundles_of(const SetupPairOptions& options, const Setup
             bundle.plan.beacon_nodes = options.nodes_of(i);
             bundle.plan.fee_recipient = inputs.fee_recipient;
             bundle.options = inputs.instance_options();
+            bundle.options.emplace("first-pairing-secret-file", OptionValue::text(options.pairing_secret().string()));
             bundle.keys = &inputs.keys;
             bundle.key_origin = inputs.key_origin;
             bundle.history = inputs.history;
@@ -224,6 +229,12 @@ Result<Problems> compare_inputs(const SetupPairOptions& options, const SetupInpu
     return problems;
 }
 
+std::string new_pairing_secret() {
+    std::array<std::uint8_t, 32> bytes{};
+    HOLDFAST_ASSERT(RAND_bytes(bytes.data(), static_cast<int>(bytes.size())) == 1);
+    return to_hex(bytes.data(), bytes.size()) + '\n';
+}
+
 // Existing archives are kept, and `changed` says whether any was missing.
 Result<std::string> make_pair_archives(const SetupPairOptions& options, const SetupInputs& inputs, bool& changed) {
     const fs::path folder{options.folder};
@@ -239,6 +250,8 @@ Result<std::string> make_pair_archives(const SetupPairOptions& options, const Se
         HOLDFAST_TRY(make_cluster_folder(cluster.path(), cluster_of(options, inputs)));
     }
     fs::permissions(folder, fs::perms::owner_all, ignored);
+    // It is kept, so that an archive that is written again still pairs with the other one.
+    HOLDFAST_TRY(write_new_file(options.pairing_secret(), new_pairing_secret(), Access::kPrivate));
     changed = !std::ranges::all_of(bundles, is_packed);
     for (const SetupBundle& bundle : bundles) {
         HOLDFAST_TRY(pack_bundle(cluster, folder, bundle));

@@ -195,9 +195,14 @@ void add_listeners(OptionSet& options, Settings& settings) {
         settings.keymanager_retired);
     options.text({.name = "pairing-secret-file",
                   .value = "FILE",
-                  .help = "file with a secret that both instances share, so that a rebuilt machine pairs without an approval",
+                  .help = "file with a secret that both instances share, so that they pair without an approval, also after a rebuild",
                   .standard = "none"},
                  settings.pairing_secret_file);
+    options.text({.name = "first-pairing-secret-file",
+                  .value = "FILE",
+                  .help = "like --pairing-secret-file, but only until this instance has paired; `holdfast setup pair` sets it",
+                  .standard = "none"},
+                 settings.first_pairing_secret_file);
 }
 
 void add_primary(OptionSet& options, Settings& settings) {

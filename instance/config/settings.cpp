@@ -369,14 +369,17 @@ std::vector<std::string> read_pairing_secret(Settings& settings) {
     // Whoever sees a proof can try guesses offline.
     constexpr std::size_t kSecretBytesMin = 32;
     constexpr std::size_t kSecretBytesMax = 4096;
-    if (settings.pairing_secret_file.empty()) return {};
-    if (settings.data_dir.empty()) return {"pairing-secret-file: needs data-dir, where the pairing is stored"};
-    Result<std::string> text = read_text_file(settings.pairing_secret_file, kSecretBytesMax);
-    if (!text) return {"pairing-secret-file: " + text.error().message};
+    const bool is_first = settings.pairing_secret_file.empty();
+    const std::string& file = is_first ? settings.first_pairing_secret_file : settings.pairing_secret_file;
+    const std::string option = is_first ? "first-pairing-secret-file: " : "pairing-secret-file: ";
+    if (file.empty()) return {};
+    if (settings.data_dir.empty()) return {option + "needs data-dir, where the pairing is stored"};
+    Result<std::string> text = read_text_file(file, kSecretBytesMax);
+    if (!text) return {option + text.error().message};
     settings.pairing_secret = std::move(text).value();
     std::erase_if(settings.pairing_secret, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
     if (settings.pairing_secret.size() >= kSecretBytesMin) return {};
-    return {"pairing-secret-file: " + settings.pairing_secret_file +
+    return {option + file +
             " must hold at least 32 random characters; create them with `openssl rand -hex 32`"};
 }
 

@@ -73,6 +73,7 @@ struct ListenerSettings {
     bool keymanager_no_token{false};
     std::vector<std::string> keymanager_retired;  // names of instances that never come back
     std::string pairing_secret_file;
+    std::string first_pairing_secret_file;  // ignored if there is a pairing_secret_file
     std::string pairing_secret;  // by read_pairing_secret(); empty: none
 };
 
@@ -188,7 +189,7 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
 
 // Reads the cluster file, if one is named; what is wrong with it, one sentence each.
 [[nodiscard]] std::vector<std::string> read_cluster(Settings& settings);
-// Returns the problems of pairing_secret_file.
+// Returns the problems of pairing_secret_file, or else of first_pairing_secret_file.
 [[nodiscard]] std::vector<std::string> read_pairing_secret(Settings& settings);
 // Reads who is to be notified; what is wrong, one sentence each.
 [[nodiscard]] std::vector<std::string> read_receivers(Settings& settings);

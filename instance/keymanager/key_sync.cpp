@@ -4,7 +4,6 @@
 #include <chrono>
 #include <utility>
 
-#include "instance/keymanager/pairing_secret.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log.hpp"
@@ -15,14 +14,8 @@ namespace holdfast::keymanager {
 
 namespace {
 
-// How long after it first listens for key sync an instance pairs with its first partner without the operator's approval.
-constexpr Duration kFirstPairingWindow = std::chrono::hours{24};
 // Several times the secondary's pause after an error.
 constexpr Duration kRefusalReportTime = std::chrono::minutes{2};
-
-std::uint64_t unix_seconds_of(WallTime time) {
-    return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::seconds>(time.time_since_epoch()).count());
-}
 
 Result<std::shared_ptr<const PairingKey>> load_or_create_key(const std::filesystem::path& store) {
     Result<PairingKey> stored = PairingKey::load(store);
@@ -38,14 +31,8 @@ Error no_pairing_key() { return failure(ErrorCode::kIo, "this instance has no pa
 
 }  // namespace
 
-Task<Result<void>> KeySync::begin(bool listens) {
+Task<Result<void>> KeySync::begin() {
     const ManagerDependencies& deps = manager_.dependencies();
-    PairingRecord pairing = manager_.key_registry().pairing();
-    if (listens && pairing.open_until == 0) {
-        pairing.open_until = unix_seconds_of(deps.clock.now() + kFirstPairingWindow);
-        const Result<void> saved = co_await manager_.set_pairing(std::move(pairing));
-        HOLDFAST_CO_TRY(saved);
-    }
     auto load = [store = manager_.files().folder()] { return load_or_create_key(store); };
     Result<std::shared_ptr<const PairingKey>> key = co_await deps.disk.reader().try_run(std::move(load));
     if (!key) co_return key.error();
@@ -71,7 +58,7 @@ Result<KeySync::Envelope> KeySync::parse(const PairingKey& own, const std::strin
     return envelope;
 }
 
-Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token, bool is_response) {
+Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token) {
     if (!key_) co_return no_pairing_key();
     const ManagerDependencies& deps = manager_.dependencies();
     auto work = [key = key_, text = std::move(text)] { return parse(*key, text); };
@@ -83,23 +70,22 @@ Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token, 
     const Result<std::vector<std::string>> approved = co_await deps.disk.reader().try_run(std::move(read));
     Contact& sender = envelope.value().sender;
     sender.has_token = has_token;
-    sender.is_configured = is_response;
-    sender.has_secret = is_valid_pairing_proof(secret_, sender, envelope.value().proof);
+    sender.has_secret = is_valid_pairing_proof(secret_.text, sender, envelope.value().proof);
     if (sender.name == deps.instance) {
         co_return failure(ErrorCode::kRefused,
                           "both instances are named " + sender.name + "; set a different --instance on each");
     }
     // A paired instance needs no approval, so its messages are accepted while the disk hangs.
     const bool is_approved = approved && std::ranges::count(approved.value(), sender.key) > 0;
-    const PairingFacts facts{is_approved ? sender.key : "", deps.retired, unix_seconds_of(deps.clock.now()), !secret_.empty()};
-    const Admission admission = admit(manager_.key_registry(), sender, facts);
+    const PairingFacts facts{is_approved ? sender.key : "", secret_.for_first_pairing};
+    const Admission admission = admit(manager_.key_registry().pairing(), sender, facts);
     if (admission == Admission::kRefuse) {
         // The sender's key is not shown, so that the operator takes it from the machine that should have it.
-        const std::string advice = !secret_.empty() ? "give both instances the same pairing-secret-file"
-                                                    : "run `holdfast keys pair` on " + sender.name +
-                                                          ", and the command that it prints on " + deps.instance;
+        const std::string advice = !secret_.text.empty() && !secret_.for_first_pairing
+                                       ? "give both instances the same pairing-secret-file"
+                                       : "run `holdfast keys pair` on each machine, and the command that it prints on the other";
         refusal_ = deps.instance + " is not paired with " + sender.name + " and refuses to synchronise keys with it. If " +
-                   sender.name + " is your new or replaced machine, " + advice +
+                   sender.name + " is your machine, " + advice +
                    "; otherwise an instance certificate was stolen";
         refused_at_ = deps.clock.steady();
         co_return failure(ErrorCode::kRefused, refusal_);
@@ -131,7 +117,7 @@ void KeySync::write_sender(JsonWriter& text) const {
     const Contact own{manager_.dependencies().instance, key_->public_key()};
     text.member("from", own.name);
     text.member("pairing_key", own.key);
-    if (!secret_.empty()) text.member("proof", pairing_proof(secret_, own));
+    if (!secret_.text.empty()) text.member("proof", pairing_proof(secret_.text, own));
 }
 
 std::string KeySync::greeting() const {
@@ -160,7 +146,7 @@ Task<Result<std::string>> KeySync::write_message(Contact to) {
 }
 
 Task<Result<std::string>> KeySync::respond(std::string request, bool has_token) {
-    Result<Envelope> envelope = co_await open(std::move(request), has_token, false);
+    Result<Envelope> envelope = co_await open(std::move(request), has_token);
     if (!envelope) co_return envelope.error();
     std::optional<std::string> message = std::move(envelope.value().message);
     const bool is_new = !manager_.key_registry().partners().contains(envelope.value().sender.name);
@@ -181,7 +167,7 @@ Task<Result<std::string>> KeySync::write_request() {
 }
 
 Task<Result<bool>> KeySync::read_response(std::string response, bool has_token) {
-    Result<Envelope> envelope = co_await open(std::move(response), has_token, true);
+    Result<Envelope> envelope = co_await open(std::move(response), has_token);
     if (!envelope) co_return envelope.error();
     std::optional<std::string> message = std::move(envelope.value().message);
     bool reply_now = true;

@@ -15,6 +15,7 @@
 
 #include "instance/keymanager/manager.hpp"
 #include "instance/keymanager/pairing.hpp"
+#include "instance/keymanager/pairing_secret.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/signing/keymanager/pairing_key.hpp"
 
@@ -22,12 +23,12 @@ namespace holdfast::keymanager {
 
 class KeySync {
 public:
-    // `manager` must outlive the object. `secret`: the operator's pairing secret, if there is one.
-    explicit KeySync(Manager& manager, std::string secret = {}) : manager_{manager}, secret_{std::move(secret)} {}
+    // `manager` must outlive the object. 
+    explicit KeySync(Manager& manager, PairingSecret secret = {}) : manager_{manager}, secret_{std::move(secret)} {}
 
     // After Manager::begin(), on an instance that takes part in key sync: loads or creates the pairing key. Until this has
-    // succeeded, all messages are refused. `listens`: other instances can connect to this one.
-    Task<Result<void>> begin(bool listens);
+    // succeeded, all messages are refused.
+    Task<Result<void>> begin();
 
     // `has_token`: the connection is authenticated with the Keymanager token instead of certificates. Both return kRefused for
     // a sender that is not paired or too old, and kMalformed for an invalid message.
@@ -53,7 +54,7 @@ private:
     };
 
     Manager& manager_;
-    std::string secret_;
+    PairingSecret secret_;
     std::shared_ptr<const PairingKey> key_;
     std::optional<Contact> primary_;  // from its last response
     std::string refusal_;
@@ -62,7 +63,7 @@ private:
 
     static Result<Envelope> parse(const PairingKey& own, const std::string& text);
     // Parses the text, and admits or refuses its sender.
-    Task<Result<Envelope>> open(std::string text, bool has_token, bool is_response);
+    Task<Result<Envelope>> open(std::string text, bool has_token);
     Task<Result<void>> record(Contact sender, Admission admission);
     Task<Result<std::string>> write_message(Contact to);
     // Turns kUnsupportedRelease into a refusal, and returns other errors unchanged.

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <set>
 #include <string>
 
 #include "shared/signing/keymanager/key_registry.hpp"
@@ -15,13 +14,13 @@ struct Contact {
     std::string name{};
     std::string key{};          // its public pairing key
     bool has_token{false};      // both sides have the Keymanager token, which already gives access to the keys
-    bool is_configured{false};  // we connected to it, at the address in --primary
     bool has_secret{false};     // it has proved that it has our pairing secret
 };
 
 struct PairingFacts {
     std::string approved{};           // by the operator; may be empty
-    std::set<std::string> retired{};  // --keymanager-retired
+    bool secret_is_for_first_pairing{false};  // --first-pairing-secret-file
+};  // --keymanager-retired
     std::uint64_t now{0};             // Unix time
     bool uses_secret{false};          // --pairing-secret-file
 };
@@ -32,6 +31,6 @@ enum class Admission : std::uint8_t {
     kRefuse,
 };
 
-[[nodiscard]] Admission admit(const KeyRegistry& registry, const Contact& contact, const PairingFacts& facts);
+[[nodiscard]] Admission admit(const PairingRecord& pairing, const Contact& contact, const PairingFacts& facts);
 
 }  // namespace holdfast::keymanager

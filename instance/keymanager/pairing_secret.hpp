@@ -9,6 +9,11 @@
 
 namespace holdfast::keymanager {
 
+struct PairingSecret {
+    std::string text{};             // empty: none
+    bool for_first_pairing{false};  // it stops counting once this instance has paired
+};
+
 // HMAC-SHA256, in hexadecimal. Empty without a secret.
 [[nodiscard]] std::string pairing_proof(std::string_view secret, const Contact& sender);
 // False without a secret.

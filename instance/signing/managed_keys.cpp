@@ -49,10 +49,10 @@ std::string message_in(const net::HttpResponse& response) {
     return message.empty() ? "status " + std::to_string(response.status) : message;
 }
 
-Task<void> retry_key_sync(Clock& clock, keymanager::KeySync& key_sync, bool listens) {
+Task<void> retry_key_sync(Clock& clock, keymanager::KeySync& key_sync) {
     for (;;) {
         co_await sleep_for(clock, kKeySyncPause);
-        const Result<void> started = co_await key_sync.begin(listens);
+        const Result<void> started = co_await key_sync.begin();
         if (started) break;
     }
     log_info("Key sync is on");
@@ -197,10 +197,10 @@ Task<Result<void>> ManagedKeys::begin() {
     const bool listens = settings_.part == Part::kPrimary && !settings_.control_listen.empty();
     if (settings_.check || (!listens && settings_.part == Part::kPrimary)) co_return success();
     // Duties do not depend on key sync.
-    const Result<void> paired = co_await key_sync_.begin(listens);
+    const Result<void> paired = co_await key_sync_.begin();
     if (!paired) {
         log_warn("Key sync is off until this is fixed: {}", paired.error().message);
-        background_.spawn("pairing key", retry_key_sync(clock_, key_sync_, listens));
+        background_.spawn("pairing key", retry_key_sync(clock_, key_sync_));
     }
     co_return success();
 }
@@ -240,7 +240,7 @@ void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks, bool on
     if (lacks_changes()) {
         problem =
             "this instance lacks the keys and settings of the other one, and may pay an old fee recipient. Run `holdfast keys "
-            "pair` here, and the command that it prints on the other machine";
+            "pair` on each machine, and the command that it prints on the other";
     }
     // Also before the first change, which would not reach the other instance.
     if (problem.empty()) problem = key_sync_.refusal();

@@ -111,7 +111,7 @@ private:
     WorkerPool decryption_pool_;
     keymanager::HttpProtectors protectors_;
     keymanager::Manager manager_;
-    keymanager::KeySync key_sync_{manager_, settings_.pairing_secret};
+    keymanager::KeySync key_sync_{manager_, {settings_.pairing_secret, settings_.pairing_secret_file.empty()}};
     keymanager::PendingChanges pending_{manager_, key_sync_, http_, *settings_.cluster};
     keymanager::Api api_;
     keymanager::LocalApi local_api_{manager_, pending_, registry_, !settings_.cluster_node.empty()};

@@ -982,8 +982,8 @@ constexpr std::array kProblemRows{
                .shared = true,
                .during_reboot = true,
                .sentence = "some keys or settings have not reached both instances, or are not in use",
-               .action = "Repeat an interrupted import. After a machine was reinstalled, run "
-                         "`holdfast keys pair` on it.",
+               .action = "Repeat an interrupted import. If the instances are not paired, run "
+                         "`holdfast keys pair` on each machine.",
                .ended = "both instances have all keys and settings",
                .needs_detail = true},
     ProblemRow{.code = Code::kChangesMissing,

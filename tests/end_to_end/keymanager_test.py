@@ -31,6 +31,7 @@ class Keymanager(RigTest):
         self.cluster = TlsCluster(self.run_, "home", self.chain, free_ports(4)).start()
         self.later = [self.take(self.keystores) for _ in range(LATER)]
         self.ports = {name: free_port() for name in ("primary", "secondary")}
+        pathlib.Path(self.run_.path("secret")).write_text("5" * 64)
         self.primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, self.options("primary"), control=True)
         self.secondary = Secondary(self.run_, self.chain.nodes, self.keystores, Other(self.cluster),
                                   f"https://127.0.0.1:{self.primary.control_port}", self.options("secondary")).start()
@@ -39,7 +40,7 @@ class Keymanager(RigTest):
 
     def options(self, name):
         return [*NO_DETECTION, "--fee-recipient", "0x" + "11" * 20, "--data-dir", self.make_directory(name + "-data"),
-                "--keymanager-listen", f"127.0.0.1:{self.ports[name]}"]
+                "--keymanager-listen", f"127.0.0.1:{self.ports[name]}", "--first-pairing-secret-file", self.run_.path("secret")]
 
     @staticmethod
     def take(folder):

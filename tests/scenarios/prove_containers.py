@@ -180,7 +180,7 @@ def prove(rig: Rig) -> dict[str, Any]:
     for name, part in (("single", single), ("pair", pair)):
         if rig.options.only not in (None, name):
             continue
-        shutil.copytree(ROOT / "packaging" / "compose" / name, rig.folder / name, ignore=shutil.ignore_patterns(".env", "cluster", "keys"))
+        shutil.copytree(ROOT / "packaging" / "compose" / name, rig.folder / name, ignore=shutil.ignore_patterns(".env", "cluster", "keys", "pairing"))
         parts[name] = part(rig)
         rig.chain.process.stop()
     return {"holds": all(part["holds"] for part in parts.values()), **parts}

@@ -222,6 +222,7 @@ Result<std::vector<SetupBundle>> Growth::pack(const GrowthPlan& plan, const std:
             if (sources.changes() > 0) bundle.more_files.emplace(kPackedFirstSources, sources.render());
             bundle.keys = &keys;
             if (pairing_key) bundle.pairing_key = &pairing_key.value();
+            HOLDFAST_TRY(bundle.more_files[kPackedPartnerKey], pairing_key_of_primary(layout_));
             bundle.first_cluster = middle;
         }
         HOLDFAST_TRY(pack_bundle(folder_, bundles_folder(), bundle));

@@ -28,6 +28,16 @@ Result<keymanager::PairingKey> invited_secondary_key(const Layout& layout) {
     return keymanager::PairingKey::load(store_of_primary(layout), keymanager::kInvitedKeyFile);
 }
 
+Result<std::string> pairing_key_of_primary(const Layout& layout) {
+    const std::filesystem::path store = store_of_primary(layout);
+    const Result<keymanager::PairingKey> stored = keymanager::PairingKey::load(store);
+    if (stored) return stored.value().public_key();
+    if (stored.error().code == ErrorCode::kIo) return stored.error();
+    const keymanager::PairingKey key = keymanager::PairingKey::generate();
+    HOLDFAST_TRY(key.save(store));
+    return key.public_key();
+}
+
 void withdraw_invitation(const Layout& layout) {
     static_cast<void>(keymanager::write_pairing_approvals(store_of_primary(layout), {}));
 }

@@ -11,6 +11,8 @@ namespace holdfast::cli {
 [[nodiscard]] Result<void> invite_secondary(const Layout& layout);
 // Fails if there is none, as after the instances have paired.
 [[nodiscard]] Result<keymanager::PairingKey> invited_secondary_key(const Layout& layout);
+// The public key that the secondary approves in turn. Creates the key, because a primary without a control port has none yet.
+[[nodiscard]] Result<std::string> pairing_key_of_primary(const Layout& layout);
 void withdraw_invitation(const Layout& layout);
 
 }  // namespace holdfast::cli

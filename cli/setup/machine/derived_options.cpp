@@ -20,7 +20,7 @@ namespace {
 constexpr std::size_t kOptionFileBytesMax = 64U << 20U;
 
 // Only the exceptions are listed, so that a new option is inherited.
-constexpr std::array<std::string_view, 13> kPerInstanceOptions{"instance",
+constexpr std::array<std::string_view, 14> kPerInstanceOptions{"instance", "first-pairing-secret-file",
                                                                "expect-secondary",
                                                                "cluster",
                                                                "certificate",
@@ -39,9 +39,9 @@ constexpr std::array<std::string_view, 2> kBeaconNodeOptions{"attestation-thresh
 // FILE or URL.
 constexpr std::array<std::string_view, 2> kFollowed{"proposer-settings", "fee-recipient-file"};
 // FILE, or `URL FILE`.
-constexpr std::array<std::string_view, 8> kNameFiles{
+constexpr std::array<std::string_view, 9> kNameFiles{
     "remote-signer-keys", "remote-signer-login",  "remote-signer-ca", "remote-signer-certificate",
-    "remote-signer-key",  "stakewise-relayer-ca", "stakewise-lock",   "pairing-secret-file"};
+    "remote-signer-key",  "stakewise-relayer-ca", "stakewise-lock",   "pairing-secret-file", "first-pairing-secret-file"};
 
 template <class Names>
 bool is_among(const Names& names, std::string_view name) {

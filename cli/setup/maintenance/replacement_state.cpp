@@ -29,7 +29,6 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr const char* kPackedRegistry = "book.json";
-constexpr const char* kPackedSurvivorKey = "survivor.txt";
 constexpr const char* kPackedSources = "followed.toml";
 constexpr std::array<const char*, 2> kFollowedOptions{"proposer-settings", "fee-recipient-file"};
 
@@ -181,7 +180,7 @@ Result<std::string> add_replacement_state(const LocalInstance& survivor, SetupBu
     HOLDFAST_TRY(const keymanager::KeyRegistry stored, keymanager::KeyFiles{store}.load_registry(""));
     keymanager::KeyRegistry packed = copy_stored_settings(stored, bundle.plan.instance);
     if (const Result<keymanager::PairingKey> key = keymanager::PairingKey::load(store))
-        bundle.more_files.emplace(kPackedSurvivorKey, key.value().public_key());
+        bundle.more_files.emplace(kPackedPartnerKey, key.value().public_key());
     std::string notes = add_followed_sources(survivor, store, packed, bundle);
     bundle.more_files[kPackedRegistry] = packed.render();
     return notes;
@@ -196,10 +195,6 @@ Result<void> install_replacement_state(const Layout& layout, const fs::path& bun
     HOLDFAST_TRY(const keymanager::KeyRegistry registry, keymanager::KeyRegistry::parse(packed, instance));
     HOLDFAST_TRY(make_folder_at(store.parent_path(), Access::kPrivate));
     HOLDFAST_TRY(keymanager::KeyFiles{store}.save_registry(registry));
-    // Their first contact may come long after the first start.
-    if (const Result<std::string> key = read_file((bundle / kPackedSurvivorKey).string(), SIZE_MAX)) {
-        HOLDFAST_TRY(keymanager::approve_pairing_key(store, key.value()));
-    }
     if (!fs::exists(bundle / kPackedSources, error)) return success();
     HOLDFAST_TRY(const OptionValues followed, read_options_file((bundle / kPackedSources).string()));
     for (const char* option : kFollowedOptions) {

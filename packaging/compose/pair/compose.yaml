@@ -1,5 +1,5 @@
 # A primary, a secondary and three protectors, of which two must approve.
-# Create ./cluster first: see docs/integrate/container-pairs.md.
+# Create ./cluster and ./pairing first: see docs/integrate/container-pairs.md.
 x-container: &container
   image: ${HOLDFAST_IMAGE:-holdfast:latest}
   user: "10001:10001"
@@ -38,6 +38,7 @@ x-instance: &instance
   command:
     - --cluster=/etc/holdfast/cluster.toml
     - --data-dir=/var/lib/holdfast
+    - --pairing-secret-file=/etc/holdfast-pairing/pairing-secret
     - --require-history
     - --on-slashing=halt-all
     - --beacon-nodes=${CL_NODE:?set CL_NODE to the URLs of your beacon nodes}
@@ -68,7 +69,7 @@ services:
   primary:
     <<: *instance
     entrypoint: [holdfast-primary, --expect-secondary=yes]
-    volumes: ["./cluster/primary:/etc/holdfast:ro,z", "primary:/var/lib/holdfast"]
+    volumes: ["./cluster/primary:/etc/holdfast:ro,z", "./pairing:/etc/holdfast-pairing:ro,z", "primary:/var/lib/holdfast"]
     ports: ["127.0.0.1:7770:7770", "127.0.0.1:7500:7500"]
   secondary:
     <<: *instance
@@ -77,7 +78,7 @@ services:
       - holdfast-secondary
       - --primary=https://primary:7772
       - --accept-drift=version
-    volumes: ["./cluster/secondary:/etc/holdfast:ro,z", "secondary:/var/lib/holdfast"]
+    volumes: ["./cluster/secondary:/etc/holdfast:ro,z", "./pairing:/etc/holdfast-pairing:ro,z", "secondary:/var/lib/holdfast"]
     ports: ["127.0.0.1:7771:7770", "127.0.0.1:7501:7500"]
 
   # Operator commands: docker compose run --rm admin protection status

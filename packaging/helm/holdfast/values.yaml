@@ -23,7 +23,7 @@ secrets:
   admin: ""  # cluster.toml, ca.pem and one operator's files; if set, RELEASE-admin runs for `kubectl exec`
   keystores: ""  # keystores with NAME.txt or one password.txt; may stay empty with the Keymanager API
   notifications: ""  # notifications.toml, which sets notify, ping-url or both
-  pairing: ""  # pairing-secret, with which an instance pairs again after it has lost its volume
+  pairing: ""  # pairing-secret, with which the instances pair, also after one has lost its volume; otherwise run `holdfast keys pair`
 
 # Keys of secrets.keystores or a remote signer need imported slashing-protection data, or one of these.
 history:

@@ -85,7 +85,6 @@ void write_pairing(JsonWriter& text, const PairingRecord& pairing) {
     text.object("keys", [&] {
         for (const auto& [name, key] : pairing.keys) text.member(name, key);
     });
-    text.decimal("open_until", pairing.open_until);
 }
 
 Result<PairingRecord> read_pairing(const Json::Value& object) {
@@ -93,7 +92,6 @@ Result<PairingRecord> read_pairing(const Json::Value& object) {
     const Json::Value& keys = part(object, "keys");
     if (!keys.isObject()) return failure(ErrorCode::kMalformed, "pairing: expected an object with keys");
     for (const std::string& name : keys.getMemberNames()) pairing.keys[name] = text_of(keys[name]);
-    HOLDFAST_TRY(pairing.open_until, required_number(object, "open_until"));
     return pairing;
 }
 

@@ -86,7 +86,6 @@ struct ChoiceRow {
 // Whom this instance gives its keystores to (instance/keymanager/pairing.hpp).
 struct PairingRecord {
     std::map<std::string, std::string> keys{};  // the partners' public pairing keys, by name
-    std::uint64_t open_until{0};                // Unix time until which a first partner needs no approval; 0: not begun
     friend bool operator==(const PairingRecord&, const PairingRecord&) = default;
 };
 

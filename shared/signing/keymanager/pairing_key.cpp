@@ -94,7 +94,8 @@ Result<PairingKey> PairingKey::load(const std::filesystem::path& store, const ch
 
 Result<void> PairingKey::save(const std::filesystem::path& store, const char* name) const {
     std::string text = to_hex(secret_.view().data(), ethereum::SecretKey::kSize);
-    Result<void> written = write_private_file((store / name).string(), text);
+    // `holdfast setup grow` runs as root, and creates the key for the instance's user.
+    Result<void> written = write_file((store / name).string(), text, {.owner_of = store.string()});
     OPENSSL_cleanse(text.data(), text.size());
     return written;
 }

@@ -22,14 +22,14 @@ namespace {
 
 class SyncedInstance : public ManagedInstance {
 public:
-    SyncedInstance(TestEnvironment& env, const std::string& name, const std::string& folder)
-        : ManagedInstance{env, name, folder}, environment_{env}, listens_{name == "primary"} {
+    SyncedInstance(TestEnvironment& env, const std::string& name, const std::string& folder, PairingSecret secret = {"from setup", true})
+        : ManagedInstance{env, name, folder}, environment_{env}, secret_{std::move(secret)} {
         start();
     }
     void start() {
         restart();
-        sync = std::make_unique<KeySync>(*manager);
-        EXPECT_TRUE(environment_.run(sync->begin(listens_)));
+        sync = std::make_unique<KeySync>(*manager, secret_);
+        EXPECT_TRUE(environment_.run(sync->begin()));
     }
     [[nodiscard]] std::string pairing_key() const { return PairingKey::load(manager->files().folder()).value().public_key(); }
     void approve(const SyncedInstance& other) const {
@@ -40,7 +40,7 @@ public:
 
 private:
     TestEnvironment& environment_;
-    bool listens_;
+    PairingSecret secret_;
 };
 
 struct KeySyncTest : ::testing::Test {
@@ -399,14 +399,19 @@ TEST_F(KeySyncTest, AlteredReflectedOrForeignMessagesAreRejected) {
     EXPECT_FALSE(other.decrypt(one.public_key(), encrypted));
 }
 
-TEST_F(KeySyncTest, AFirstPartnerNeedsApprovalAfterADay_AndARestartDoesNotExtendIt) {
-    primary.import({sealed(0)});
-    env.time.advance(std::chrono::hours{24});
-    primary.start();
-    EXPECT_FALSE(synchronise());
-    primary.approve(secondary);
-    ASSERT_TRUE(synchronise());
-    EXPECT_TRUE(secondary.signs(key_of(0)));
+TEST_F(KeySyncTest, AFirstContactPairsOnlyOnceEachInstanceHasApprovedTheOther) {
+    SyncedInstance server{env, "primary", directory / "server", {}};
+    SyncedInstance client{env, "secondary", directory / "client", {}};
+    server.import({sealed(0)});
+    client.import({sealed(1)});
+    EXPECT_EQ(synchronise(server, client).error().code, ErrorCode::kRefused);
+    EXPECT_THAT(server.sync->refusal(), ::testing::HasSubstr("holdfast keys pair"));
+    server.approve(client);
+    EXPECT_EQ(synchronise(server, client).error().code, ErrorCode::kRefused) << "any certificate can respond at that address";
+    EXPECT_FALSE(server.signs(key_of(1)) || client.signs(key_of(0)));
+    client.approve(server);
+    ASSERT_TRUE(synchronise(server, client));
+    EXPECT_TRUE(server.signs(key_of(1)) && client.signs(key_of(0)));
 }
 
 TEST_F(KeySyncTest, AReplacedSecondaryPairsAfterApproval_WhichRevokesTheOldKey) {
@@ -471,13 +476,14 @@ TEST(PairingSecret, AProofCountsOnlyForItsSecretNameAndKey) {
     EXPECT_FALSE(is_valid_pairing_proof("", sender, ""));
 }
 
-TEST(PairingSecret, EndsTheTrustOnFirstUse) {
-    const KeyRegistry registry{"secondary"};
-    Contact primary{.name = "primary", .key = "0x02aa", .is_configured = true};
-    EXPECT_EQ(admit(registry, primary, {}), Admission::kPair);
-    EXPECT_EQ(admit(registry, primary, {.uses_secret = true}), Admission::kRefuse);
+TEST(PairingSecret, OfAFirstPairingReplacesNoPartner) {
+    const PairingRecord paired{{{"primary", "0x02bb"}}};
+    Contact primary{.name = "primary", .key = "0x02aa"};
+    EXPECT_EQ(admit({}, primary, {}), Admission::kRefuse);
     primary.has_secret = true;
-    EXPECT_EQ(admit(registry, primary, {.uses_secret = true}), Admission::kPair);
+    EXPECT_EQ(admit({}, primary, {.secret_is_for_first_pairing = true}), Admission::kPair);
+    EXPECT_EQ(admit(paired, primary, {.secret_is_for_first_pairing = true}), Admission::kRefuse);
+    EXPECT_EQ(admit(paired, primary, {}), Admission::kPair);
 }
 
 TEST(KeyRegistryOrder, ARowOfAnOlderVersionKeepsTheBuilderConfig) {

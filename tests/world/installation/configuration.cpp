@@ -114,6 +114,7 @@ Arguments instance_command(const Installation& installation, std::size_t instanc
     set("keymanager-token-file", directory / "etc/token");
     set("fee-recipient", to_hex(address_of(installation.plan.default_fee)));
     set("on-slashing", scenario.halt_all != 0 ? "halt-all" : "halt-validator");
+    if (scenario.tls != 0) set("first-pairing-secret-file", directory / "etc/first-pairing-secret");
     if (scenario.strict != 0) out << "strict-fee-recipient-check = true\n";
     if (!foreign) set("notify", "json " + notification_url(world));
     if (!foreign && !world.ping_url.empty()) set("ping-url", world.ping_url);
@@ -132,6 +133,7 @@ Arguments instance_command(const Installation& installation, std::size_t instanc
     const std::filesystem::path file = directory / "etc" / (secondary ? "secondary.toml" : "primary.toml");
     put_file(file, out.str());
     put_file(directory / "etc/token", kKeymanagerToken);
+    put_file(directory / "etc/first-pairing-secret", "the secret in both archives of holdfast setup pair");
     for (const char* name : {"data", "etc/keystores"}) {
         std::filesystem::create_directories(directory / name);
         std::filesystem::permissions(directory / name, std::filesystem::perms::owner_all);
