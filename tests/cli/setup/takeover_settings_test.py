@@ -123,7 +123,7 @@ class TakeoverTest(PairTest):
         self.assertIn("has not confirmed", self.machines["primary"].holdfast("set", "--fee-recipient", NEW, code=3))
         self.lose_primary_and_boot_secondary()
         clock.sleep(30)
-        self.assertEqual(self.addresses("secondary"), [NEW, NEW, POOL, NEW])
+        self.assertEqual(self.addresses("secondary"), [NEW, NEW, BY_FILE, NEW])
         problems = {one["code"]: one["severity"] for one in self.get("secondary", "/status")["problems"]}
         self.assertEqual(problems.get("changes_missing"), "critical", problems)
 
