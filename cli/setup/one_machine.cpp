@@ -120,7 +120,7 @@ Result<void> OneMachine::configure(const SetupInputs& inputs) {
     HOLDFAST_TRY(const OptionValues signers, install_option_files(layout_, inputs.signers.options(), {}));
     for (const auto& [name, value] : signers) plan.more.insert_or_assign(name, value);
     if (!inputs.fee_recipient_file.empty()) {
-        HOLDFAST_TRY(prepare_to_follow(layout_, inputs.fee_recipient_file));
+        HOLDFAST_TRY(prepare_to_follow(layout_, "primary", inputs.fee_recipient_file));
     }
     if (ports_.status != Ports{}.status) plan.listen = "127.0.0.1:" + std::to_string(ports_.status);
     return write_instance_file(layout_, plan);

@@ -17,6 +17,7 @@
 #include "cli/setup/growth/new_protector.hpp"
 #include "cli/setup/inputs/node_search.hpp"
 #include "cli/setup/inputs/node_threshold.hpp"
+#include "cli/setup/inputs/rocket_pool.hpp"
 #include "cli/setup/inputs/setup_differences.hpp"
 #include "cli/setup/installed_archive.hpp"
 #include "cli/setup/key_transfer.hpp"
@@ -210,6 +211,14 @@ private:
         std::error_code error;
         const fs::path data = layout_.data_of(plan_.instance);
         return fs::exists(data, error) && !fs::is_empty(data, error);
+    }
+    // Before the first start, the data directory has at most what this command writes there.
+    [[nodiscard]] bool has_instance_run() const {
+        std::error_code error;
+        return std::ranges::any_of(fs::directory_iterator{layout_.data_of(plan_.instance), error}, [](const fs::path& entry) {
+            const std::string name = entry.filename().string();
+            return name != keymanager::kStoreFolder && !name.starts_with("last-good-");
+        });
     }
     [[nodiscard]] fs::path started_mark() const { return layout_.settings() / kInitializedFile; }
     std::string started(const std::string& part) const {
@@ -483,6 +492,40 @@ private:
         HOLDFAST_TRY(OptionValues packed, read_options_file((bundle_ / "instance.toml").string()));
         return install_option_files(layout_, std::move(packed), bundle_);
     }
+    // Returns whether this machine has the file that `setup pair` found beside the keys.
+    Result<bool> follow_fee_recipient_file(OptionValues& options) const {
+        const std::string& file = plan_.fee_recipient_file;
+        if (file.empty()) return false;
+        if (std::error_code error; !fs::exists(file, error)) {
+            print_warning(file + " is not on this machine, so the " + plan_.instance +
+                          " gets its changes from the other instance. If that machine lacks the file too, the address never "
+                          "changes: set `fee-recipient-file` to the file's path or URL at one instance, and restart it");
+            return false;
+        }
+        HOLDFAST_TRY(prepare_to_follow(layout_, plan_.instance, file));
+        options.insert_or_assign(keymanager::kFeeRecipientSource, OptionValue::text(file));
+        print_line("The fee recipient follows " + file);
+        return true;
+    }
+    // With the archive's pairing key and first sources, if it has any.
+    Result<void> create_key_store(bool with_sources) const {
+        const fs::path packed = bundle_ / kPackedFirstSources;
+        std::error_code error;
+        const bool has_sources = with_sources && fs::exists(packed, error);
+        const Result<keymanager::PairingKey> key = keymanager::PairingKey::load(bundle_);
+        if (!key && !has_sources) return success();
+        const fs::path store = layout_.data_of(plan_.instance) / keymanager::kStoreFolder;
+        HOLDFAST_TRY(make_folder_at(store.parent_path(), Access::kPrivate));
+        HOLDFAST_TRY(make_folder_at(store, Access::kPrivate));
+        // A store without a registry counts as damaged.
+        keymanager::KeyRegistry registry{plan_.instance};
+        if (has_sources) {
+            HOLDFAST_TRY(const std::string sources, read_file(packed.string(), SIZE_MAX));
+            HOLDFAST_TRY(registry, keymanager::KeyRegistry::parse(sources, plan_.instance));
+        }
+        HOLDFAST_TRY(keymanager::KeyFiles{store}.save_registry(registry));
+        return key ? key.value().save(store) : success();
+    }
     // The instance is configured only after a quorum has the slashing-protection data.
     Result<void> prepare_instance() {
         InstancePlan instance{plan_.instance};
@@ -501,20 +544,8 @@ private:
         for (const std::string& origin : read_key_origins(bundle_)) {
             HOLDFAST_TRY(record_key_origin(layout_.settings(), origin));
         }
-        const Result<std::string> sources = read_file((bundle_ / kPackedFirstSources).string(), SIZE_MAX);
-        if (!sources && sources.error().code != ErrorCode::kNotFound) return sources.error();
-        if (const Result<keymanager::PairingKey> key = keymanager::PairingKey::load(bundle_); key || sources) {
-            const fs::path store = layout_.data_of(plan_.instance) / keymanager::kStoreFolder;
-            HOLDFAST_TRY(make_folder_at(store.parent_path(), Access::kPrivate));
-            HOLDFAST_TRY(make_folder_at(store, Access::kPrivate));
-            // A store without a registry counts as damaged.
-            keymanager::KeyRegistry registry{plan_.instance};
-            if (sources) {
-                HOLDFAST_TRY(registry, keymanager::KeyRegistry::parse(sources.value(), plan_.instance));
-            }
-            HOLDFAST_TRY(keymanager::KeyFiles{store}.save_registry(registry));
-            HOLDFAST_TRY(key ? key.value().save(store) : success());
-        }
+        HOLDFAST_TRY(const bool follows_file, follow_fee_recipient_file(instance.more));
+        HOLDFAST_TRY(create_key_store(!follows_file));
         warn_of_stored_changes(layout_, plan_.instance);
         if (fs::exists(bundle_ / "history.json", error)) {
             HOLDFAST_TRY(const ProtectorClusterView view,
@@ -565,7 +596,7 @@ private:
     }
     Result<void> start_instance() {
         const std::vector<OtherClient> others = find_other_clients(layout_, plan_.instance);
-        if (has_instance_data()) {
+        if (has_instance_run()) {
             warn_of(others);
         } else {
             HOLDFAST_TRY(refuse_beside(others));

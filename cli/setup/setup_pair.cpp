@@ -14,6 +14,7 @@
 #include "cli/setup/inputs/node_threshold.hpp"
 #include "cli/setup/inputs/setup_inputs.hpp"
 #include "cli/setup/links/mapped_address.hpp"
+#include "cli/setup/machine/first_sources.hpp"
 #include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/setup_bundle.hpp"
@@ -131,6 +132,11 @@ std::vector<SetupBundle> bundles_of(const SetupPairOptions& options, const Setup
             bundle.plan.fee_recipient = inputs.fee_recipient;
             bundle.options = inputs.instance_options();
             bundle.options.emplace("first-pairing-secret-file", OptionValue::text(options.pairing_secret().string()));
+            if (bundle.options.erase(keymanager::kFeeRecipientSource) > 0) {
+                bundle.plan.fee_recipient_file = inputs.fee_recipient_file;
+                bundle.more_files.emplace(kPackedFirstSources,
+                                          render_first_address(i == 0 ? kSecondInstance : kFirstInstance, inputs.file_address));
+            }
             bundle.keys = &inputs.keys;
             bundle.key_origin = inputs.key_origin;
             bundle.history = inputs.history;
@@ -292,11 +298,8 @@ int run_setup_pair(const Words& words) {
     if (!differences) return fail(kPairProgram, differences.error().message);
     if (!differences.value().empty()) return complain(kPairProgram, differences.value());
     if (!inputs.value().fee_recipient_file.empty()) {
-        print_format(
-            "Warning: the pair gets a copy of %s. To follow the original, set `fee-recipient-file` to it at the instance on "
-            "its "
-            "machine, or to its URL; the other instance gets each change\n",
-            inputs.value().fee_recipient_file.c_str());
+        print_line("The instance whose machine has " + inputs.value().fee_recipient_file +
+                   " follows that file, and passes each change on to the other one");
     }
     bool changed = true;
     const auto made = make_pair_archives(options, inputs.value(), changed);

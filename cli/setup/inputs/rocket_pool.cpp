@@ -49,10 +49,10 @@ std::string render_drop_in(const std::filesystem::path& file) {
            " in this folder.\n[Service]\nProtectHome=tmpfs\nBindReadOnlyPaths=-" + folder + "\n";
 }
 
-Result<void> prepare_to_follow(const Layout& layout, const std::string& file) {
+Result<void> prepare_to_follow(const Layout& layout, const std::string& instance, const std::string& file) {
     HOLDFAST_TRY(const std::string content, read_text_file(file, duties::kSettingsSourceBytesMax));
-    HOLDFAST_TRY(make_folder_at(layout.data_of("primary"), Access::kPrivate));
-    HOLDFAST_TRY(write_private_file(duties::last_good_path(layout.data_of("primary").string(), file), content));
+    HOLDFAST_TRY(make_folder_at(layout.data_of(instance), Access::kPrivate));
+    HOLDFAST_TRY(write_private_file(duties::last_good_path(layout.data_of(instance).string(), file), content));
     return allow_instances_to_read(layout, "fee-recipient-file", file);
 }
 

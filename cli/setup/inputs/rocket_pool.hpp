@@ -18,8 +18,8 @@ namespace holdfast::cli {
 // A systemd drop-in that gives an instance read-only access to the file's folder. Empty if the unit does not hide that folder.
 [[nodiscard]] std::string render_drop_in(const std::filesystem::path& file);
 
-// Gives this machine's primary access to `file`, and stores an initial copy as a fallback.
-[[nodiscard]] Result<void> prepare_to_follow(const Layout& layout, const std::string& file);
+// Gives this machine's instance access to `file`, and stores an initial copy as a fallback.
+[[nodiscard]] Result<void> prepare_to_follow(const Layout& layout, const std::string& instance, const std::string& file);
 // Writes the drop-in for the file of that option, if the units need one.
 [[nodiscard]] Result<void> allow_instances_to_read(const Layout& layout, const std::string& option, const std::string& file);
 

@@ -8,6 +8,16 @@
 
 namespace holdfast::cli {
 
+namespace {
+
+// Every version that the instance `by` publishes has a higher stamp.
+keymanager::SourceRow first_source_row(const char* option, std::string text, const std::string& by) {
+    const keymanager::SourceVersion version = keymanager::make_source_version(std::move(text), {});
+    return {.option = option, .text = version.text, .digest = version.digest, .stamp = {1, by}};
+}
+
+}  // namespace
+
 bool add_first_source(const OptionValues& running, const std::string& role, const char* option,
                       keymanager::KeyRegistry& registry) {
     const std::string file = option_text(running, option);
@@ -19,13 +29,16 @@ bool add_first_source(const OptionValues& running, const std::string& role, cons
         Result<std::string> text = read_text_file(path, duties::kSettingsSourceBytesMax);
         if (!text) continue;
         if (!keymanager::fits_key_sync(text.value())) return false;
-        const keymanager::SourceVersion version = keymanager::make_source_version(std::move(text).value(), {});
-        // Every version that the instance publishes has a higher stamp.
-        const keymanager::SourceRow row{
-            .option = option, .text = version.text, .digest = version.digest, .stamp = {1, name.empty() ? role : name}};
+        const keymanager::SourceRow row = first_source_row(option, std::move(text).value(), name.empty() ? role : name);
         if (duties::parse_received(row)) return registry.merge(row, {});
     }
     return false;
+}
+
+std::string render_first_address(const std::string& other, const Address& address) {
+    keymanager::KeyRegistry registry{""};
+    registry.merge(first_source_row(keymanager::kFeeRecipientSource, to_hex(address), other), {});
+    return registry.render();
 }
 
 }  // namespace holdfast::cli

@@ -9,12 +9,15 @@
 
 namespace holdfast::cli {
 
-// In a growth's archive: a rendered registry with only these sources.
+// In the archive of a growth or a new pair: a rendered registry with only these sources.
 inline constexpr const char* kPackedFirstSources = "sources.json";
 
 // Adds a row for `option` of the running instance, unless `registry` has one. Returns false if the source is a URL, unreadable
 // or too large for key sync, so that the new instance has to follow it itself.
 [[nodiscard]] bool add_first_source(const OptionValues& running, const std::string& role, const char* option,
                                     keymanager::KeyRegistry& registry);
+
+// The content of kPackedFirstSources for a new pair, as if the instance `other` followed a file with that address.
+[[nodiscard]] std::string render_first_address(const std::string& other, const Address& address);
 
 }  // namespace holdfast::cli

@@ -23,6 +23,7 @@ void declare_plan(OptionSet& set, MachinePlan& plan) {
     set.text({.name = "primary"}, plan.primary);
     set.list({.name = "beacon-nodes"}, plan.beacon_nodes);
     set.text({.name = "fee-recipient"}, plan.fee_recipient);
+    set.text({.name = "fee-recipient-file"}, plan.fee_recipient_file);
     set.toggle({.name = "rejoin"}, plan.rejoin);
 }
 
@@ -49,6 +50,7 @@ std::string MachinePlan::render() const {
     add("primary", primary);
     if (!beacon_nodes.empty()) text += "beacon-nodes = " + toml_list(beacon_nodes) + "\n";
     add("fee-recipient", fee_recipient);
+    add("fee-recipient-file", fee_recipient_file);
     if (rejoin) text += "rejoin = true\n";
     return text;
 }

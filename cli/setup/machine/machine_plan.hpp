@@ -24,6 +24,7 @@ struct MachinePlan {
     std::vector<std::string> beacon_nodes{};  // empty: those found on that machine
     std::string fee_recipient{};              // empty: none
     bool rejoin{false};                       // the cluster is already in use, even if no protector responds
+    std::string fee_recipient_file{};         // followed if this machine has it; empty: none
 
     [[nodiscard]] std::string render() const;
     [[nodiscard]] static Result<MachinePlan> read(const std::filesystem::path& file);
