@@ -10,7 +10,7 @@
 #include "cli/exits/exit_output.hpp"
 #include "cli/exits/exit_publishing.hpp"
 #include "cli/exits/exit_signing.hpp"
-#include "cli/exits/remote_exits.hpp"
+#include "cli/exits/instance_exits.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/shell_word.hpp"
 #include "cli/text_table.hpp"

@@ -1,4 +1,4 @@
-#include "cli/exits/remote_exits.hpp"
+#include "cli/exits/instance_exits.hpp"
 
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/served_entry.hpp"
