@@ -42,20 +42,26 @@ std::string distributed_exit_advice(const std::string& folder) {
 
 struct ExitKeys {
     signing::KeyFolder folder;
-    std::set<PublicKey> remote{};
+    InstanceKeys running{};
     std::optional<signing::KeystoreLoad> opened{};  // `folder`, if it had to be decrypted to name its keys
 };
 
 Result<ExitKeys> keys_to_exit(const ExitOptions& options) {
-    HOLDFAST_TRY(Installation installation, find_installed_keys(options.keys, options.data_dir));
-    std::set<PublicKey> remote;
+    ExitKeys keys{.running = options.keys.instance ? find_instance_keys(*options.keys.instance) : InstanceKeys{}};
+    // The files add the keystores that the instance loads at its next start.
+    Result<Installation> installation = find_installed_keys(options.keys, options.data_dir);
+    if (!installation && keys.running.empty()) return installation.error();
+    if (installation) keys.folder = installation.value().folder;
     // Beside keystores, --all has never included remote keys, and an exit cannot be undone.
-    if (options.keys.instance && (!options.all || installation.folder.keys.empty()))
-        remote = find_remote_keys(*options.keys.instance);
-    warn_not_included(installation, !remote.empty());
-    if (installation.folder.keys.empty() && remote.empty())
-        return failure(ErrorCode::kNotFound, "there is no keystore, and no running instance with remote keys");
-    return ExitKeys{std::move(installation.folder), std::move(remote)};
+    if (options.all && !(keys.folder.keys.empty() && keys.running.local.empty())) keys.running.remote.clear();
+    if (installation) {
+        warn_not_included(installation.value(), !keys.running.remote.empty());
+    } else {
+        print_warning("using only the running instance's keys: " + installation.error().message);
+    }
+    if (keys.folder.keys.empty() && keys.running.empty())
+        return failure(ErrorCode::kNotFound, "there is no keystore, and no running instance with keys");
+    return keys;
 }
 
 // An exit cannot be slashed, so a running client keeps using these keys, as it must until the exit epoch.
@@ -154,14 +160,30 @@ Result<std::vector<ExitToSign>> plan(const ExitOptions& options, const std::vect
     return exits;
 }
 
+bool has_keystore(const ExitKeys& keys, const PublicKey& key) {
+    if (keys.opened) return std::ranges::contains(keys.opened->loaded.keys, key);
+    return std::ranges::contains(keys.folder.keys, std::optional{key}, &signing::FoundKey::named);
+}
+
+// Keystores are decrypted only for what the instance does not sign, as while it has no beacon node.
 Result<std::vector<ethereum::SignedVoluntaryExit>> sign(const ExitOptions& options, ExitKeys& keys,
-                                                        std::vector<ExitToSign> exits) {
+                                                        const std::vector<ExitToSign>& planned) {
     std::vector<ethereum::SignedVoluntaryExit> all;
-    for (const ExitToSign& exit : exits) {
-        if (!keys.remote.contains(exit.key)) continue;
-        HOLDFAST_TRY(all.emplace_back(), sign_exit_at(*options.keys.instance, exit));
+    std::vector<ExitToSign> exits;
+    bool instance_has_failed = false;
+    for (const ExitToSign& exit : planned) {
+        const bool is_running = keys.running.local.contains(exit.key) || keys.running.remote.contains(exit.key);
+        if (is_running && !(instance_has_failed && has_keystore(keys, exit.key))) {
+            const Result<ethereum::SignedVoluntaryExit> signed_exit = sign_exit_at(*options.keys.instance, exit);
+            if (signed_exit) {
+                all.push_back(signed_exit.value());
+                continue;
+            }
+            if (!has_keystore(keys, exit.key)) return signed_exit.error();
+            instance_has_failed = true;
+        }
+        exits.push_back(exit);
     }
-    std::erase_if(exits, [&keys](const ExitToSign& exit) { return keys.remote.contains(exit.key); });
     if (exits.empty()) return all;
     if (!keys.opened) {
         std::set<PublicKey> wanted;
@@ -226,9 +248,10 @@ int exit_validators(const ExitOptions& options, const NamedValidators& named) {
     if (!sources) return fail(kExitProgram, sources.error().message);
     Result<std::vector<PublicKey>> keys = keys_of(sources.value().folder, sources.value().opened);
     if (!keys) return fail(kExitProgram, keys.error().message);
-    std::set<PublicKey>& remote = sources.value().remote;
-    for (const PublicKey& key : keys.value()) remote.erase(key);
-    keys.value().insert(keys.value().end(), remote.begin(), remote.end());
+    std::set<PublicKey> without_file = sources.value().running.local;
+    without_file.insert_range(sources.value().running.remote);
+    for (const PublicKey& key : keys.value()) without_file.erase(key);
+    keys.value().append_range(without_file);
     if (const auto cluster = distributed::find_lock_of_shares(options.keys.keystores, keys.value())) {
         return fail(kExitProgram, options.keys.keystores +
                                       " holds shares of distributed validators, which one node cannot exit. Instead, " +

@@ -6,15 +6,16 @@
 
 namespace holdfast::cli {
 
-std::set<PublicKey> find_remote_keys(const LocalInstance& instance) {
+InstanceKeys find_instance_keys(const LocalInstance& instance) {
     const OptionValues& options = instance.options;
     if (options.contains("dv-node-dir") || options.contains("cluster-node") || option_text(options, "distributed") == "true")
         return {};
     const Result<std::vector<duties::RegistryEntry>> entries = instance.entries();
     if (!entries) return {};
-    std::set<PublicKey> keys;
+    InstanceKeys keys;
     for (const duties::RegistryEntry& entry : entries.value()) {
-        if (entry.key && is_at_remote_signer(entry) && entry.status == duties::KeyStatus::kEnabled) keys.insert(*entry.key);
+        if (!entry.key || entry.status != duties::KeyStatus::kEnabled) continue;
+        (is_at_remote_signer(entry) ? keys.remote : keys.local).insert(*entry.key);
     }
     return keys;
 }

@@ -1,4 +1,4 @@
-// Exits of keys at a remote signer. The running instance signs them, because only it can reach that signer. Blocks.
+// Exits that the running instance signs. It has decrypted its keystores, and only it can reach a remote signer. Blocks.
 #pragma once
 
 #include <set>
@@ -8,8 +8,14 @@
 
 namespace holdfast::cli {
 
-// The instance's enabled remote keys. Empty if it does not respond, or if they are shares of distributed validators.
-[[nodiscard]] std::set<PublicKey> find_remote_keys(const LocalInstance& instance);
+struct InstanceKeys {
+    std::set<PublicKey> local{};
+    std::set<PublicKey> remote{};
+
+    [[nodiscard]] bool empty() const { return local.empty() && remote.empty(); }
+};
+// The instance's enabled keys. Empty if it does not respond, or if they are shares of distributed validators.
+[[nodiscard]] InstanceKeys find_instance_keys(const LocalInstance& instance);
 
 [[nodiscard]] Result<ethereum::SignedVoluntaryExit> sign_exit_at(const LocalInstance& instance, const ExitToSign& exit);
 
