@@ -45,7 +45,8 @@ Result<void> pair_keys(const std::filesystem::path& store, const std::string& pa
         "Approved. At its next contact, within a minute, the instance with that key replaces the previous partner and "
         "receives\n"
         "the keystores of the Keymanager API. A new instance must also approve this one. Unless it has, run on its machine:\n"
-        "  holdfast keys pair " + own.value().public_key() + "\n");
+        "  holdfast keys pair " +
+        own.value().public_key() + "\n");
     return success();
 }
 

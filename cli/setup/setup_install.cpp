@@ -562,7 +562,8 @@ private:
         }
         HOLDFAST_TRY(install_replacement_state(layout_, bundle_, plan_.instance, instance.more));
         if (const Result<std::string> key = read_file((bundle_ / kPackedPartnerKey).string(), kFirstBytesMax)) {
-            HOLDFAST_TRY(keymanager::approve_pairing_key(layout_.data_of(plan_.instance) / keymanager::kStoreFolder, key.value()));
+            HOLDFAST_TRY(
+                keymanager::approve_pairing_key(layout_.data_of(plan_.instance) / keymanager::kStoreFolder, key.value()));
         }
         instance.fee_recipient = plan_.fee_recipient;
         instance.control_listen = usable_listen_address(plan_.control_listen);

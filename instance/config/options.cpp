@@ -193,11 +193,12 @@ void add_listeners(OptionSet& options, Settings& settings) {
          .help = "permanently retired instances, whose confirmation is not awaited when the Keymanager API deletes a key",
          .standard = "none"},
         settings.keymanager_retired);
-    options.text({.name = "pairing-secret-file",
-                  .value = "FILE",
-                  .help = "file with a secret that both instances share, so that they pair without an approval, also after a rebuild",
-                  .standard = "none"},
-                 settings.pairing_secret_file);
+    options.text(
+        {.name = "pairing-secret-file",
+         .value = "FILE",
+         .help = "file with a secret that both instances share, so that they pair without an approval, also after a rebuild",
+         .standard = "none"},
+        settings.pairing_secret_file);
     options.text({.name = "first-pairing-secret-file",
                   .value = "FILE",
                   .help = "like --pairing-secret-file, but only until this instance has paired; `holdfast setup pair` sets it",

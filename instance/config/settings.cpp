@@ -379,8 +379,7 @@ std::vector<std::string> read_pairing_secret(Settings& settings) {
     settings.pairing_secret = std::move(text).value();
     std::erase_if(settings.pairing_secret, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
     if (settings.pairing_secret.size() >= kSecretBytesMin) return {};
-    return {option + file +
-            " must hold at least 32 random characters; create them with `openssl rand -hex 32`"};
+    return {option + file + " must hold at least 32 random characters; create them with `openssl rand -hex 32`"};
 }
 
 void choose_token_file(Settings& settings) {

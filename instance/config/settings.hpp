@@ -74,7 +74,7 @@ struct ListenerSettings {
     std::vector<std::string> keymanager_retired;  // names of instances that never come back
     std::string pairing_secret_file;
     std::string first_pairing_secret_file;  // ignored if there is a pairing_secret_file
-    std::string pairing_secret;  // by read_pairing_secret(); empty: none
+    std::string pairing_secret;             // by read_pairing_secret(); empty: none
 };
 
 // What blocks are to be like, and who is asked for them.

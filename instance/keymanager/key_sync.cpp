@@ -81,12 +81,12 @@ Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token) 
     const Admission admission = admit(manager_.key_registry().pairing(), sender, facts);
     if (admission == Admission::kRefuse) {
         // The sender's key is not shown, so that the operator takes it from the machine that should have it.
-        const std::string advice = !secret_.text.empty() && !secret_.for_first_pairing
-                                       ? "give both instances the same pairing-secret-file"
-                                       : "run `holdfast keys pair` on each machine, and the command that it prints on the other";
+        const std::string advice =
+            !secret_.text.empty() && !secret_.for_first_pairing
+                ? "give both instances the same pairing-secret-file"
+                : "run `holdfast keys pair` on each machine, and the command that it prints on the other";
         refusal_ = deps.instance + " is not paired with " + sender.name + " and refuses to synchronise keys with it. If " +
-                   sender.name + " is your machine, " + advice +
-                   "; otherwise an instance certificate was stolen";
+                   sender.name + " is your machine, " + advice + "; otherwise an instance certificate was stolen";
         refused_at_ = deps.clock.steady();
         co_return failure(ErrorCode::kRefused, refusal_);
     }

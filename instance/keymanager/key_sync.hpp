@@ -23,7 +23,7 @@ namespace holdfast::keymanager {
 
 class KeySync {
 public:
-    // `manager` must outlive the object. 
+    // `manager` must outlive the object.
     explicit KeySync(Manager& manager, PairingSecret secret = {}) : manager_{manager}, secret_{std::move(secret)} {}
 
     // After Manager::begin(), on an instance that takes part in key sync: loads or creates the pairing key. Until this has

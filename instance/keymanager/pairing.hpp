@@ -12,17 +12,17 @@ namespace holdfast::keymanager {
 // The other side of a key sync exchange, as its message describes it.
 struct Contact {
     std::string name{};
-    std::string key{};          // its public pairing key
-    bool has_token{false};      // both sides have the Keymanager token, which already gives access to the keys
-    bool has_secret{false};     // it has proved that it has our pairing secret
+    std::string key{};       // its public pairing key
+    bool has_token{false};   // both sides have the Keymanager token, which already gives access to the keys
+    bool has_secret{false};  // it has proved that it has our pairing secret
 };
 
 struct PairingFacts {
-    std::string approved{};           // by the operator; may be empty
+    std::string approved{};                   // by the operator; may be empty
     bool secret_is_for_first_pairing{false};  // --first-pairing-secret-file
-};  // --keymanager-retired
-    std::uint64_t now{0};             // Unix time
-    bool uses_secret{false};          // --pairing-secret-file
+};                                            // --keymanager-retired
+std::uint64_t now{0};                         // Unix time
+bool uses_secret{false};                      // --pairing-secret-file
 };
 
 enum class Admission : std::uint8_t {

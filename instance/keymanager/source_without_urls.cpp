@@ -108,8 +108,8 @@ std::string render_as_toml(const duties::ProposerFile& file) {
 
 // In the format that the row has. The new digest tells the file's owner that this is not its file.
 void replace_source_text(const duties::ProposerFile& file, SourceRow& row) {
-    const SourceVersion version =
-        make_source_version(signing::is_proposer_config(*row.text) ? render_as_proposer_config(file) : render_as_toml(file), {});
+    const SourceVersion version = make_source_version(
+        signing::is_proposer_config(*row.text) ? render_as_proposer_config(file) : render_as_toml(file), {});
     row.text = version.text;
     row.digest = version.digest;
 }

@@ -20,7 +20,8 @@ namespace {
 constexpr std::size_t kOptionFileBytesMax = 64U << 20U;
 
 // Only the exceptions are listed, so that a new option is inherited.
-constexpr std::array<std::string_view, 14> kPerInstanceOptions{"instance", "first-pairing-secret-file",
+constexpr std::array<std::string_view, 14> kPerInstanceOptions{"instance",
+                                                               "first-pairing-secret-file",
                                                                "expect-secondary",
                                                                "cluster",
                                                                "certificate",
@@ -40,8 +41,8 @@ constexpr std::array<std::string_view, 2> kBeaconNodeOptions{"attestation-thresh
 constexpr std::array<std::string_view, 2> kFollowed{"proposer-settings", "fee-recipient-file"};
 // FILE, or `URL FILE`.
 constexpr std::array<std::string_view, 9> kNameFiles{
-    "remote-signer-keys", "remote-signer-login",  "remote-signer-ca", "remote-signer-certificate",
-    "remote-signer-key",  "stakewise-relayer-ca", "stakewise-lock",   "pairing-secret-file", "first-pairing-secret-file"};
+    "remote-signer-keys",   "remote-signer-login", "remote-signer-ca",    "remote-signer-certificate", "remote-signer-key",
+    "stakewise-relayer-ca", "stakewise-lock",      "pairing-secret-file", "first-pairing-secret-file"};
 
 template <class Names>
 bool is_among(const Names& names, std::string_view name) {

@@ -22,7 +22,8 @@ namespace {
 
 class SyncedInstance : public ManagedInstance {
 public:
-    SyncedInstance(TestEnvironment& env, const std::string& name, const std::string& folder, PairingSecret secret = {"from setup", true})
+    SyncedInstance(TestEnvironment& env, const std::string& name, const std::string& folder,
+                   PairingSecret secret = {"from setup", true})
         : ManagedInstance{env, name, folder}, environment_{env}, secret_{std::move(secret)} {
         start();
     }
