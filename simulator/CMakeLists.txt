@@ -12,6 +12,6 @@ holdfast_module(sim
         client_spec.cpp quirk_table.cpp quirks.cpp node.cpp node_api.cpp node_blocks.cpp node_builders.cpp node_committees.cpp
         node_duties.cpp node_exits.cpp node_failures.cpp node_gossip.cpp node_duty_quirks.cpp node_quirks.cpp node_payloads.cpp
         node_preparation.cpp node_rewards.cpp options.cpp replies.cpp simulation.cpp branch_admin.cpp incidents.cpp
-        node_timing.cpp
+        node_timing.cpp balances.cpp rewards.cpp
     LINKS base net ethereum blst PkgConfig::JSONCPP OpenSSL::Crypto spdlog::spdlog CLI11::CLI11)
 holdfast_program(holdfast-sim SOURCES main.cpp LINKS sim)

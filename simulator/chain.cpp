@@ -9,6 +9,7 @@
 #include "shared/base/random.hpp"
 #include "simulator/digest.hpp"
 #include "simulator/proposers.hpp"
+#include "simulator/rewards.hpp"
 
 namespace holdfast::sim {
 namespace {
@@ -158,7 +159,12 @@ const Block& Chain::add_block(const Block& parent, Slot slot, Pool& pool) {
 const Block& Chain::add_block(const Block& parent, Slot slot, const Root& root, const Inclusion& inclusion,
                               const std::vector<ValidatorIndex>& leaving, std::size_t branch) {
     HOLDFAST_ASSERT(parent.slot < slot);
-    BranchState state = state_at(parent, config_.epoch_of(slot));
+    BranchState state = state_at(parent, parent.state.epoch);
+    Balances balances = parent.balances;
+    while (state.epoch < config_.epoch_of(slot)) {
+        balances.end_epoch(config_, state);
+        end_epoch(parent, state);
+    }
     include(parent, slot, inclusion, state);
     life_->on_block(slot, state.finality.finalized.epoch);
     if (!leaving.empty()) {
@@ -167,11 +173,19 @@ const Block& Chain::add_block(const Block& parent, Slot slot, const Root& root, 
         state.exits = std::move(exits);
     }
     blocks_.push_back({root, slot, &parent, std::move(state), true, branch, false, branches_.at(branch).participation});
+    blocks_.back().balances = std::move(balances);
     by_root_[root] = &blocks_.back();
     const std::uint64_t kept = kEpochsWithVotes * config_.slots_per_epoch;
     if (slot.value > kept) forget_votes_before(slot - kept);
     if (observer_) observer_(blocks_.back(), inclusion);
     return blocks_.back();
+}
+
+void Chain::pay_block_rewards(ValidatorIndex proposer, std::span<const std::uint8_t> sync_bits) {
+    Block& block = blocks_.back();
+    auto amounts = sync_committee_rewards(config_, sync_committee(block.state.epoch), sync_bits);
+    amounts[proposer.value] += proposer_reward(config_).total;
+    block.balances.add(config_, amounts);
 }
 
 void Chain::set_publication_time(const Block& block, std::uint64_t into_slot_ms) {

@@ -9,11 +9,13 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <span>
 #include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "shared/ethereum/attestation.hpp"
+#include "simulator/balances.hpp"
 #include "simulator/chain_config.hpp"
 #include "simulator/committees.hpp"
 #include "simulator/exits.hpp"
@@ -61,6 +63,7 @@ struct Block {
     bool late{false};       // published after the attestation deadline
     // Of its branch when it was made: this share of the other validators' sync committee seats signs it.
     std::uint64_t participation{100};
+    Balances balances{};
 
     // The head at the attestation deadline of `at`, which is this block's slot or a later one.
     [[nodiscard]] const Block& head_at_deadline(Slot at) const { return late && at == slot ? *parent : *this; }
@@ -111,6 +114,8 @@ public:
     const Block& add_block(const Block& parent, Slot slot, Pool& pool);
     // Called for each block that is added from now on, which may be before it is published.
     void on_block(std::function<void(const Block&, const Inclusion&)> observer) { observer_ = std::move(observer); }
+    // Pays the proposer and the sync committee of the newest block.
+    void pay_block_rewards(ValidatorIndex proposer, std::span<const std::uint8_t> sync_bits);
     // From Gloas on. Until then, and if nothing is said, payloads are there.
     void set_payload(const Block& block, bool there);
     // If that is after the attestation deadline, the simulated attesters of the block's slot vote for its parent.

@@ -18,8 +18,12 @@ Result<void> apply_step(LifeCycle& life, const Json::Value& command, Slot now) {
     if (fields == 1 && command.isMember("exit")) return life.exit(field("exit"), now, epoch);
     if (fields == 2 && command.isMember("consolidate") && command.isMember("target"))
         return life.consolidate(field("consolidate"), field("target"), now, epoch);
+    if (fields == 2 && command.isMember("top_up") && command.isMember("gwei"))
+        return life.top_up(field("top_up"), field("gwei"), now, epoch);
+    if (fields == 1 && command.isMember("sweep")) return life.sweep(field("sweep"), now, epoch);
     return failure(ErrorCode::kInvalidArgument,
-                   "give one of deposit, activate, exit, or consolidate with target; all but deposit take an epoch");
+                   "give one of deposit, activate, exit, sweep, top_up with gwei, or consolidate with target; "
+                   "all but deposit take an epoch");
 }
 
 }  // namespace

@@ -12,6 +12,8 @@ namespace {
 constexpr std::uint64_t kActivationBalanceEth = 32;
 constexpr std::uint64_t kCompoundingBalanceMaxEth = 2048;
 constexpr std::uint64_t kScheduledEpochsMax = 1'000'000;
+constexpr std::uint64_t kDepositMinGwei = 1'000'000'000;
+constexpr std::uint64_t kValidatorsSweptPerEpoch = 512;  // as on mainnet
 
 Result<void> invalid_request(std::uint64_t validator, const std::string& reason) {
     return failure(ErrorCode::kInvalidArgument, "validator " + std::to_string(validator) + " " + reason);
@@ -26,6 +28,10 @@ std::string_view status_in(const ValidatorFacts& facts, Epoch epoch) {
 }
 
 }  // namespace
+
+std::uint64_t ValidatorFacts::balance_max_eth() const {
+    return compounding ? kCompoundingBalanceMaxEth : kActivationBalanceEth;
+}
 
 LifeCycle::LifeCycle(ChainConfig config) : config_{std::move(config)} {
     const auto set = [this](IndexRange range, const Record& initial) {
@@ -88,6 +94,26 @@ Result<void> LifeCycle::consolidate(std::uint64_t source, std::uint64_t target, 
     HOLDFAST_TRY(exit(source, now, epoch));
     records_[source].target = target;
     return success();
+}
+
+Result<void> LifeCycle::top_up(std::uint64_t validator, std::uint64_t gwei, Slot now, std::optional<Epoch> epoch) {
+    HOLDFAST_TRY(check_request(validator, now, epoch));
+    if (record(validator).registered > config_.epoch_of(now)) return invalid_request(validator, "is not in the registry");
+    if (gwei < kDepositMinGwei || gwei > kCompoundingBalanceMaxEth * kDepositMinGwei)
+        return failure(ErrorCode::kInvalidArgument, "gwei must be an amount from 1 to 2,048 ETH");
+    top_ups_.push_back({validator, gwei, now + 1, epoch.value_or(config_.epoch_of(now) + 2)});
+    return success();
+}
+
+Result<void> LifeCycle::sweep(std::uint64_t validator, Slot now, std::optional<Epoch> epoch) {
+    HOLDFAST_TRY(check_request(validator, now, epoch));
+    sweeps_.emplace(validator, epoch.value_or(config_.epoch_of(now) + 1));
+    return success();
+}
+
+bool LifeCycle::is_swept(std::uint64_t validator, Epoch epoch) const {
+    return epoch.value % kSweepEpochs == validator / kValidatorsSweptPerEpoch % kSweepEpochs ||
+           sweeps_.contains({validator, epoch});
 }
 
 // The transition into the block's epoch has finalized the checkpoint.

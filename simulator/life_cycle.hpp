@@ -6,7 +6,9 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "simulator/chain_config.hpp"
@@ -16,7 +18,7 @@ namespace holdfast::sim {
 inline constexpr std::uint64_t kMaxSeedLookahead = 4;
 inline constexpr std::uint64_t kWithdrawabilityDelay = 256;  // MIN_VALIDATOR_WITHDRAWABILITY_DELAY
 inline constexpr std::uint64_t kShardCommitteePeriod = 2;    // SHARD_COMMITTEE_PERIOD, which is longer on real chains
-inline constexpr std::uint64_t kSweepEpochs = 2048;          // from the withdrawable epoch to the withdrawal
+inline constexpr std::uint64_t kSweepEpochs = 2048;  // between sweeps; also from the withdrawable epoch to the withdrawal
 
 // A validator in one state, as the Beacon API reports it.
 struct ValidatorFacts {
@@ -25,9 +27,12 @@ struct ValidatorFacts {
     Epoch activation{};
     Epoch exit{kFarFutureEpoch};
     Epoch withdrawable{kFarFutureEpoch};
-    std::uint64_t balance_eth{0};
+    std::uint64_t balance_eth{0};  // the effective balance
     bool compounding{false};
     bool slashed{false};
+
+    // A sweep withdraws what exceeds this.
+    [[nodiscard]] std::uint64_t balance_max_eth() const;
 };
 
 class LifeCycle {
@@ -47,6 +52,12 @@ public:
         Scheduled exit{};
         std::optional<std::uint64_t> target{};  // of its consolidation
     };
+    struct TopUp {
+        std::uint64_t validator{0};
+        std::uint64_t gwei{0};
+        Slot queued{};
+        Epoch epoch{};  // the first whose states have the amount
+    };
 
     // Validators outside config.undeposited, config.queued and config.exited are active from epoch 0.
     explicit LifeCycle(ChainConfig config);
@@ -63,6 +74,10 @@ public:
     Result<void> exit(std::uint64_t validator, Slot now, std::optional<Epoch> epoch = {});
     // The source exits, and its balance moves to the target once it is withdrawable.
     Result<void> consolidate(std::uint64_t source, std::uint64_t target, Slot now, std::optional<Epoch> epoch = {});
+    // A further deposit, of at least 1 ETH. Without an `epoch`, it leaves the queue after two epochs.
+    Result<void> top_up(std::uint64_t validator, std::uint64_t gwei, Slot now, std::optional<Epoch> epoch = {});
+    // A sweep in addition to the periodic ones. Without an `epoch`, it comes when the next epoch begins.
+    Result<void> sweep(std::uint64_t validator, Slot now, std::optional<Epoch> epoch = {});
 
     // Call for each new block, with the finalized epoch of its state.
     void on_block(Slot slot, Epoch finalized);
@@ -77,10 +92,16 @@ public:
     [[nodiscard]] std::vector<std::uint64_t> pending_deposits(Slot slot) const;
     // The sources, oldest first.
     [[nodiscard]] std::vector<std::uint64_t> pending_consolidations(Slot slot) const;
+    // Oldest first, also those that have left the queue.
+    [[nodiscard]] const std::vector<TopUp>& top_ups() const { return top_ups_; }
+    // Whether the sweep reaches the validator when `epoch` begins.
+    [[nodiscard]] bool is_swept(std::uint64_t validator, Epoch epoch) const;
 
 private:
     ChainConfig config_;
     std::map<std::uint64_t, Record> records_;
+    std::vector<TopUp> top_ups_;
+    std::set<std::pair<std::uint64_t, Epoch>> sweeps_;
 
     [[nodiscard]] Result<void> check_request(std::uint64_t validator, Slot now, std::optional<Epoch> epoch) const;
     [[nodiscard]] Result<void> check_ongoing(std::uint64_t validator, Slot now) const;

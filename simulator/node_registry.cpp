@@ -14,7 +14,7 @@ std::string withdrawal_credentials(const ValidatorFacts& facts) {
     return to_hex(Root{{facts.compounding ? std::uint8_t{2} : std::uint8_t{1}}});
 }
 
-std::uint64_t balance_gwei(const ValidatorFacts& facts) { return facts.balance_eth * 1'000'000'000; }
+std::uint64_t effective_gwei(const ValidatorFacts& facts) { return facts.balance_eth * 1'000'000'000; }
 
 // A filter such as "active" matches every status that begins with it.
 bool matches_status(const std::vector<std::string>& filters, std::string_view status) {
@@ -37,9 +37,9 @@ std::string Node::validator_entry(std::uint64_t index, const std::vector<std::st
                        R"("withdrawal_credentials":"{}","effective_balance":"{}","slashed":{},)"
                        R"("activation_eligibility_epoch":"{}","activation_epoch":"{}","exit_epoch":"{}",)"
                        R"("withdrawable_epoch":"{}"}}}})",
-                       index, balance_gwei(facts), facts.status, to_hex(world_.keys.key(index)), withdrawal_credentials(facts),
-                       balance_gwei(facts), facts.slashed, facts.eligibility.value, facts.activation.value, facts.exit.value,
-                       facts.withdrawable.value);
+                       index, head_->balances.gwei(config(), index, facts.balance_eth), facts.status,
+                       to_hex(world_.keys.key(index)), withdrawal_credentials(facts), effective_gwei(facts), facts.slashed,
+                       facts.eligibility.value, facts.activation.value, facts.exit.value, facts.withdrawable.value);
 }
 
 net::HttpResponse Node::pending(const std::string& what) const {
@@ -47,11 +47,16 @@ net::HttpResponse Node::pending(const std::string& what) const {
     std::string list;
     const auto append = [&list](const std::string& item) { list.append(list.empty() ? "" : ",").append(item); };
     if (what == "pending_deposits") {
-        for (const std::uint64_t index : life.pending_deposits(head_->slot)) {
-            const ValidatorFacts facts = world_.desk.facts(*head_, index);
+        const auto append_deposit = [&](std::uint64_t index, std::uint64_t gwei, Slot slot) {
             append(fmt::format(R"({{"pubkey":"{}","withdrawal_credentials":"{}","amount":"{}","signature":"{}","slot":"{}"}})",
-                               to_hex(world_.keys.key(index)), withdrawal_credentials(facts), balance_gwei(facts),
-                               to_hex(no_signature()), life.record(index).deposit->value));
+                               to_hex(world_.keys.key(index)), withdrawal_credentials(world_.desk.facts(*head_, index)), gwei,
+                               to_hex(no_signature()), slot.value));
+        };
+        for (const std::uint64_t index : life.pending_deposits(head_->slot))
+            append_deposit(index, effective_gwei(world_.desk.facts(*head_, index)), *life.record(index).deposit);
+        for (const LifeCycle::TopUp& top_up : life.top_ups()) {
+            if (top_up.queued <= head_->slot && head_->state.epoch < top_up.epoch)
+                append_deposit(top_up.validator, top_up.gwei, top_up.queued);
         }
     } else if (what == "pending_consolidations") {
         for (const std::uint64_t index : life.pending_consolidations(head_->slot))

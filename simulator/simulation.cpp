@@ -148,7 +148,10 @@ void Simulation::extend(std::size_t branch, Slot slot) {
 
 const Block& Simulation::make_block(const Block& parent, Slot slot, std::size_t branch) {
     const Desk::Made made = desk_.make_block(parent, slot, branch);
-    return chain_.add_block(parent, slot, made.root, made.inclusion, made.leaving, branch);
+    const Block& block = chain_.add_block(parent, slot, made.root, made.inclusion, made.leaving, branch);
+    const Part bits = desk_.signed_block(made.root)->find({"message", "body", "sync_aggregate", "sync_committee_bits"});
+    chain_.pay_block_rewards(desk_.proposer(parent, slot), bits.bytes);
+    return block;
 }
 
 void Simulation::stall_at_transition(Slot slot) {
@@ -222,6 +225,7 @@ bool Simulation::propose(std::size_t number, const Offer& offer, const Root& roo
 
 const Block& Simulation::add_proposal(const Block& parent, const Offer& offer, const Root& root) {
     const Block& block = chain_.add_block(parent, offer.slot, root, offer.inclusion, offer.leaving, offer.branch);
+    chain_.pay_block_rewards(offer.proposer, offer.forged.block.find({"body", "sync_aggregate", "sync_committee_bits"}).bytes);
     if (chain_.config().epoch_of(offer.slot) >= chain_.config().gloas_epoch) {
         chain_.set_payload(block, false);
         const auto into = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - time_.start_of(offer.slot));
