@@ -21,6 +21,10 @@ class Intent:
     def value(self, key, setting):
         return self.own[key].get(setting, self.defaults[setting])
 
+    def silently_absent(self, due, attested, reported):
+        """The keys that should have attested and did not, although no instance reports that they are stopped."""
+        return (due & self.signers()) - attested - reported
+
     def differences(self, listed):
         """The keys for which an instance's list disagrees."""
         return (self.signers() ^ listed.keys()) | {key for key in self.signers() & listed.keys() for setting in self.defaults

@@ -28,6 +28,8 @@ class DrawnOperations(PairTest):
         self.given = set(self.intent.own)
         self.moved = self.make_directory("moved")
         self.done = []
+        self.blocks = 0
+        self.valid_until = {}  # the last slot, by key and address: a block may pay the previous address for two epochs
         self.install()
 
     def any_machine(self):
@@ -112,12 +114,19 @@ class DrawnOperations(PairTest):
     def lose_machine(self):
         self.replace(self.draw.choice(BOTH))
 
+    def suspended(self):
+        """The keys that an instance lists as not signing, with a reason."""
+        return {key for name in BOTH for key, listed in self.enabled(name).items() if listed["suspended"]}
+
     def judge_slot(self):
         """Returns the keys that attested."""
         slot = self.next_slot()
+        reported = self.suspended()
         self.chain.time.wait_slot(slot, 0.9)
         signers = {self.all_keys[one["validator"]] for one in self.chain.received(slot)["received"]}
         self.assertLessEqual(signers, self.intent.signers(), self.done)
+        due = {self.all_keys[index] for index in http_json.get(f"{self.chain.admin}/attestations?slot={slot}")["due"]}
+        self.assertEqual(self.intent.silently_absent(due, signers, reported | self.suspended()), set(), f"silently absent after {self.done}")
         block = http_json.get_or_none(f"{self.chain.nodes[0]}/eth/v2/beacon/blocks/{slot}")
         if block and (index := int(block["data"]["message"]["proposer_index"])) < self.validators:
             key = self.all_keys[index]
@@ -140,8 +149,6 @@ class DrawnOperations(PairTest):
         operations = [self.set_default, self.set_own, self.edit_entry, self.write_default, self.add, self.delete, self.disable, self.kill] * 2
         operations += [self.set_while_the_other_is_down, self.edit_default, self.add, self.enable, self.redeploy, self.lose_machine]
         self.draw.shuffle(operations)
-        self.blocks = 0
-        self.valid_until = {}  # the last slot, by key and address: a block may pay the previous address for two epochs
         for operation in operations:
             self.done.append(operation.__name__)
             before = [(key, self.intent.value(key, "fee_recipient")) for key in self.intent.own]
@@ -151,3 +158,10 @@ class DrawnOperations(PairTest):
         # After a doppelganger wait, every enabled key signs.
         self.assertEqual(set().union(*(self.judge_slot() for _ in range(40))), self.intent.signers(), self.done)
         self.assertGreater(self.blocks, 5)
+
+    def test_the_judge_fails_on_a_key_that_is_listed_but_does_not_attest(self):
+        self.judge()
+        self.chain.fault_all(drop_accepted=True)
+        with self.assertRaisesRegex(AssertionError, "silently absent"):
+            for _ in range(self.chain.time.slots_per_epoch):
+                self.judge_slot()
