@@ -191,8 +191,8 @@ std::string hasty_import(const Facts& facts) {
     return {};
 }
 
-// S3: after 32 epochs in which no instance could sign, two whole epochs must follow the one in which that outage ended.
-std::string hasty_return(const Facts& facts) {
+// The first and last slots of each time of well over 32 epochs in which no instance could sign.
+std::vector<std::pair<std::uint64_t, std::uint64_t>> long_absences(const Facts& facts) {
     using enum FaultKind;
     const Scenario& scenario = facts.scenario;
     const auto is_out = [&](std::uint64_t slot) {
@@ -203,13 +203,40 @@ std::string hasty_return(const Facts& facts) {
         }
         return true;
     };
+    std::vector<std::pair<std::uint64_t, std::uint64_t>> absences;
     std::uint64_t length = 0;
     for (std::uint64_t slot = scenario.first_slot(); slot < scenario.end_slot(); ++slot) {
         length = is_out(slot) ? length + 1 : 0;
-        if (length < 35 * scenario.epoch_slots() || is_out(slot + 1)) continue;
+        if (length >= 35 * scenario.epoch_slots() && !is_out(slot + 1)) absences.emplace_back(slot + 1 - length, slot);
+    }
+    return absences;
+}
+
+// S3: two whole epochs must follow the one in which a long absence ended.
+std::string hasty_return(const Facts& facts) {
+    for (const auto& [first, last] : long_absences(facts)) {
         for (const Attestation& made : facts.recording.attestations) {
-            if (made.instance != kForeignSigner && made.slot > slot && made.target <= scenario.epoch_of(slot) + 2)
-                return "safe: no full wait after a long absence: " + describe(scenario, made);
+            if (made.instance != kForeignSigner && made.slot > last && made.target <= facts.scenario.epoch_of(last) + 2)
+                return "safe: no full wait after a long absence: " + describe(facts.scenario, made);
+        }
+    }
+    return {};
+}
+
+// S3: a key that another client has used for most of a long absence waits for the operator.
+std::string return_after_other_client(const Facts& facts) {
+    const Scenario& scenario = facts.scenario;
+    if (!scenario.actions.empty()) return {};
+    for (const auto& [first, last] : long_absences(facts)) {
+        std::map<std::uint64_t, std::uint64_t> epochs_elsewhere;
+        for (const auto& [id, block] : facts.recording.chain) {
+            if (!block.canonical || block.slot < first || block.slot > last) continue;
+            for (const std::uint64_t key : block.foreign_keys) ++epochs_elsewhere[key];
+        }
+        for (const Attestation& made : facts.recording.attestations) {
+            const bool moved = 4 * epochs_elsewhere[made.key] * scenario.epoch_slots() > 3 * (last - first);
+            if (made.instance != kForeignSigner && made.slot > last && moved)
+                return "safe: signed after another client had the key: " + describe(scenario, made);
         }
     }
     return {};
@@ -283,7 +310,7 @@ std::string restart(const Facts& facts) {
 
 std::string judge_safety(const Facts& facts) {
     for (const auto check : {slashable, stopped_key, disputed, second_signer, second_installation, hasty_import, hasty_return,
-                             ignored_slashing, restart}) {
+                             return_after_other_client, ignored_slashing, restart}) {
         if (std::string violation = check(facts); !violation.empty()) return violation;
     }
     return {};
