@@ -33,6 +33,7 @@ enum class SafetyRule : std::uint8_t {
     kCatchUpNeedsLaterBlock,
     kImportEndsShortcuts,
     kQuickCheckExpires,
+    kAbsenceLooksBack,
     kWaitFollowsOutage,
     kClearanceIsStored,
     // S4: files and settings

@@ -7,7 +7,8 @@ holdfast_module(validator
         reports/outcome_window.cpp reports/outcome_checks.cpp recent_heads.cpp reports/checkpoint_check.cpp
         reports/duty_keys.cpp reports/sync_outcome.cpp reports/publication_probe.cpp
         safety/chain_scan.cpp safety/doppelganger_evidence.cpp safety/foreign_signers.cpp safety/signature_records.cpp
-        safety/search_progress.cpp safety/checked_approver.cpp
+        safety/search_progress.cpp safety/checked_approver.cpp safety/doppelganger_look_back.cpp
+        safety/look_back.cpp safety/look_back_collector.cpp safety/baseline_file.cpp safety/baseline_store.cpp
         safety/halt_watch.cpp safety/evidence.cpp safety/evidence_messages.cpp safety/evidence_watch.cpp
         reports/preview_watch.cpp safety/signing_guard.cpp reports/engine_reports.cpp reports/last_duty.cpp validator_watch.cpp
         record/duty_record.cpp record/duty_recorder.cpp record/findings.cpp record/followed_chain.cpp

@@ -125,6 +125,11 @@ void Doppelganger::renew(const PublicKey& key, Epoch epoch) {
     note_use(key, {epoch});
 }
 
+bool Doppelganger::is_current(const PublicKey& key, Epoch now) const {
+    const auto cleared = cleared_.find(key);
+    return cleared != cleared_.end() && cleared->second + kSilentEpochs >= now;
+}
+
 std::vector<PublicKey> Doppelganger::expiring_before(Epoch epoch) const {
     std::vector<PublicKey> keys;
     for (const auto& [key, last] : cleared_) {

@@ -97,6 +97,8 @@ public:
 
     // Not of keys that were never added.
     [[nodiscard]] bool allows(const PublicKey& key) const { return cleared_.contains(key); }
+    // Whether the key is cleared, and expire() would leave it so.
+    [[nodiscard]] bool is_current(const PublicKey& key, Epoch now) const;
     // The epoch in which the key was added, as long as it was neither cleared nor found to have signed here before. Until the
     // end of that epoch, its previous client may have signed.
     [[nodiscard]] std::optional<Epoch> imported_in(const PublicKey& key) const;

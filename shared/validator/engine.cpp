@@ -59,7 +59,7 @@ Task<void> Engine::run() {
     if (options_.peers != nullptr) background_.spawn("agreement", options_.peers->run());
     background_.spawn("events", follow_events());
     duties_->follow(background_);
-    safety_->follow(background_, duties_->attester_duties().book());
+    safety_->follow(background_, duties_->attester_duties().book(), duties_->outlook(), duties_->sync_members());
     background_.spawn("recent heads", heads_->run());
     recorder_->follow(background_);
     background_.spawn("approval preview", reports_->run());

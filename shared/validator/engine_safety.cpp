@@ -31,7 +31,9 @@ EngineSafety::EngineSafety(const duties::DutyParts& parts, protection::QuorumCli
                 evidence_,
                 [this](const PublicKey& key) { return doppelganger_.established(key); },
                 on_change_,
-                options.slashing} {
+                options.slashing},
+      baselines_{parts, options.halts.data_dir},
+      looks_back_{options.doppelganger.enabled} {
     doppelganger_.add(validators.keys());
     doppelganger_.on_left(keys_that_left());
 }
@@ -69,13 +71,19 @@ void EngineSafety::on_halts(const HaltWatch::Change& change) {
     if (on_change_) on_change_();
 }
 
-void EngineSafety::follow(TaskGroup& background, const duties::DutyBook& duties) {
+void EngineSafety::follow(TaskGroup& background, const duties::DutyBook& duties, const duties::DutyOutlook& proposers,
+                          const duties::SyncMembers& sync_members) {
     background.spawn("halts", halts_.run());
     background.spawn("evidence", evidence_.run(background));
     background.spawn("doppelganger detection", doppelganger_.run());
     background.spawn("doppelgangers in new blocks", doppelganger_.monitor(duties));
     background.spawn("slashing detection", slashing_.run());
     background.spawn("inclusion check", inclusion_.run());
+    if (!looks_back_) return;
+    BaselineStore::Sources sources{validators_, proposers, sync_members,
+                                   [this](const PublicKey& key) { return doppelganger_.is_ours_alone(key); }};
+    background.spawn("balance baselines", baselines_.run(std::move(sources)));
+    background.spawn("look-back", doppelganger_.look_back(baselines_));
 }
 
 void EngineSafety::on_event(const beacon::NodeEventAt& at) {

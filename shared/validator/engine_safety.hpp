@@ -8,6 +8,7 @@
 #include "shared/base/task_group.hpp"
 #include "shared/duties/duty_parts.hpp"
 #include "shared/validator/inclusion.hpp"
+#include "shared/validator/safety/baseline_store.hpp"
 #include "shared/validator/safety/doppelganger_watch.hpp"
 #include "shared/validator/safety/halt_watch.hpp"
 #include "shared/validator/slashing_detection.hpp"
@@ -33,7 +34,8 @@ public:
     // Reads what the protectors know of our keys, so that those that this cluster has signed with are allowed at once.
     Task<void> begin(SteadyTime deadline);
     // Tasks of `background`, which end by cancellation.
-    void follow(TaskGroup& background, const duties::DutyBook& duties);
+    void follow(TaskGroup& background, const duties::DutyBook& duties, const duties::DutyOutlook& proposers,
+                const duties::SyncMembers& sync_members);
     // Before any duty of the slot.
     void begin_slot(Slot slot) { doppelganger_.begin_slot(slot); }
     // Attestations of ours that a node has accepted.
@@ -46,7 +48,10 @@ public:
     // Keys that have become ours, or are it no more, since the start.
     void on_keys(const ValidatorSet::KeyChange& change);
     // What a lookup of our validators has brought.
-    void on_validators(const std::vector<beacon::Validator>& validators) { slashing_.on_validators(validators); }
+    void on_validators(const std::vector<beacon::Validator>& validators) {
+        slashing_.on_validators(validators);
+        baselines_.on_lookup();
+    }
     void on_inactive(const std::vector<PublicKey>& keys) { doppelganger_.on_inactive(keys); }
 
     [[nodiscard]] bool is_cleared(const PublicKey& key) const {
@@ -71,6 +76,8 @@ private:
     EvidenceWatch evidence_;
     DoppelgangerWatch doppelganger_;
     SlashingDetection slashing_;
+    BaselineStore baselines_;
+    bool looks_back_;
 
     [[nodiscard]] std::vector<PublicKey> keys_that_left() const;
     void on_halts(const HaltWatch::Change& change);

@@ -151,6 +151,7 @@ Task<bool> DoppelgangerWatch::review(SteadyTime deadline) {
     Candidates after_gap{Shortcut::kRecentEpochs};
     for (const PublicKey& key : keys) {
         const std::optional<Epoch> recorded = last_signed(records.value(), key);
+        note_absent_key(records.value(), key, recorded, now);
         Shortcut shortcut = rule_.shortcut(key, recorded, now);
         // An exited validator has no slashable duty left, but may still be in a sync committee.
         if (shortcut == Shortcut::kExpired && recorded && is_inactive(key, now)) shortcut = Shortcut::kRecentEpochs;
@@ -169,6 +170,8 @@ Task<bool> DoppelgangerWatch::review(SteadyTime deadline) {
         if (rule_.allows(key)) unsure_.erase(key);
         if (!rule_.allows(key)) recent.keys.emplace(key, *recorded);
     }
+    absences_noted_in_ = current_slot();
+    absences_noted_.notify_all();
     note_absence(records.value(), after_gap.expired);
     if (!recent.keys.empty()) seek_since_last_signature(records.value(), recent);
     const bool recent_done = co_await clear_by_blocks(std::move(recent), deadline);

@@ -156,6 +156,8 @@ void DoppelgangerWatch::follow_clock() {
     blocks_.reset_examination(current_slot());
     chain_liveness_.forget_all();
     included_late_.clear();
+    absent_.clear();
+    absences_noted_in_.reset();
     failing_since_.reset();
     watched_in_.reset();
     progress_ = {};
@@ -420,6 +422,7 @@ Task<void> DoppelgangerWatch::apply_round(Doppelganger::Round round, std::set<Pu
     note_outage(current_slot());
     for (const auto& [key, since] : rule_.watched()) {
         if (!searched.contains(key) && !is_inactive(key, round.epoch)) round.unsure.insert(key);
+        if (awaits_look_back(key, round.epoch)) round.unsure.insert(key);
     }
     const Doppelganger::Change change = rule_.on_round(round);
     on_cleared(change.cleared, why);
@@ -476,6 +479,9 @@ std::string DoppelgangerWatch::waiting() const {
         return !active_().contains(one.first) && !is_inactive(one.first, current_epoch());
     };
     if (std::ranges::any_of(rule_.watched(), unknown)) return late + "the beacon nodes do not respond to the validator lookup";
+    const auto unchecked = [this](const auto& one) { return awaits_look_back(one.first, current_epoch() - 1); };
+    if (!absent_.empty() && std::ranges::any_of(rule_.watched(), unchecked))
+        return late + "the balances or the protectors' records that the look-back needs cannot be read";
     return late + (refusals.empty() ? "the beacon nodes or protectors could not be queried" : refusals);
 }
 

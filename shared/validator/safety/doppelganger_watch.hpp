@@ -25,6 +25,9 @@
 
 namespace holdfast::validator {
 
+class BaselineStore;
+struct AbsentValidator;
+
 struct DoppelgangerOptions {
     bool enabled{true};  // if false, every key is allowed
     // Must outlive the watch. Null only if detection is off.
@@ -69,6 +72,9 @@ public:
     // Searches each new block for messages of our validators that this installation did not sign. Runs until cancelled.
     // `duties` must outlive the task.
     Task<void> monitor(const duties::DutyBook& duties);
+    // Halts the keys that another client has used during a long absence (look_back.hpp). The full wait does not clear such a
+    // key before this has checked it. Runs until cancelled. `baselines` must outlive the task.
+    Task<void> look_back(const BaselineStore& baselines);
     // After a time without a quorum or a node, reads the records and compares the blocks of that time with them. Otherwise it
     // returns at once. Nothing may be approved while it fails.
     Task<Result<void>> resume_after_gap(SteadyTime deadline);
@@ -86,6 +92,8 @@ public:
     [[nodiscard]] bool allows(const PublicKey& key) const {
         return !options_.enabled || (rule_.allows(key) && !stops_all_ && !accused_.contains(key));
     }
+    // Whether the key may sign, and its clearance is no older than two epochs, even if the process was frozen until now.
+    [[nodiscard]] bool is_ours_alone(const PublicKey& key) const;
     // Whether evidence of a second signer stops this key.
     [[nodiscard]] bool is_accused(const PublicKey& key) const {
         return options_.enabled && (stops_all_ || accused_.contains(key));
@@ -154,6 +162,17 @@ private:
     bool stops_all_{false};
     std::string accusation_;
 
+    // A watched key that this installation has not used for longer than the quick check covers. See AbsentValidator.
+    struct AbsentKey {
+        Epoch since{};
+        Epoch signed_until{};
+        Epoch due{};          // of its next look-back
+        Epoch valid_until{};  // its last one permits the full wait to end in this epoch
+    };
+    std::map<PublicKey, AbsentKey> absent_;
+    std::optional<Slot> absences_noted_in_;
+    Notifier absences_noted_;
+
     [[nodiscard]] std::uint64_t quick_check_epochs() const;
     [[nodiscard]] Epoch current_epoch() const;
     [[nodiscard]] WallTime late_in(Epoch epoch) const;
@@ -194,6 +213,15 @@ private:
     void halt(const std::vector<Evidence>& proven);
     Task<void> explain_late_inclusions(Doppelganger::Round& round);
     void doubt_all(std::string why);
+
+    // doppelganger_look_back.cpp
+    [[nodiscard]] std::optional<Epoch> absent_since(const PublicKey& key, std::optional<Epoch> recorded, Epoch now) const;
+    void note_absent_key(const SignatureRecords& records, const PublicKey& key, std::optional<Epoch> recorded, Epoch now);
+    [[nodiscard]] bool awaits_look_back(const PublicKey& key, Epoch epoch) const;
+    [[nodiscard]] std::vector<AbsentValidator> absences_to_check(const BaselineStore& baselines, Epoch now);
+    Task<void> look_back_once(const BaselineStore& baselines);
+    void halt_for_signs(const std::vector<AbsentValidator>& absences, const std::map<PublicKey, std::string>& signs,
+                        const SignatureRecords& records);
 
     Task<void> apply_round(Doppelganger::Round round, std::set<PublicKey> searched, std::string why);
     Task<bool> check_liveness(Epoch epoch);

@@ -1,11 +1,20 @@
-"""Goal: a pair that returns after hours waits and says so, and a shorter outage costs no wait (invariant S3).
-Method: an installed pair with one validator in virtual time."""
+"""Goal: a pair that returns after hours waits and says so, and a shorter outage costs no wait. It halts the keys that another client
+has used meanwhile, and no others (invariant S3). Method: an installed pair in virtual time."""
+import os
+import pathlib
+import re
+import shutil
 import signal
 
+from harness import http_json
+from harness.cluster import Primary
 from harness.processes import wait_until
+from harness.rig import NO_DETECTION
 from harness.webhook import Receiver
 from installed_pair import BOTH, HOSTS, PairTest
-from machine import LONG
+from machine import FEE_RECIPIENT, LONG
+
+DAY = 225  # in mainnet's epochs
 
 
 class AbsenceTest(PairTest):
@@ -19,19 +28,35 @@ class AbsenceTest(PairTest):
 
     def cut_power(self, epochs: int) -> int:
         """Returns the epoch in which the machines boot."""
+        self.switch_off()
+        return self.boot_after(epochs)
+
+    def switch_off(self) -> None:
         for machine in self.machines.values():
             machine.end(signal.SIGKILL)
+
+    def wait_epochs(self, epochs: int) -> int:
         epoch: int = self.next_epoch() + epochs
         self.chain.time.wait_slot(self.chain.time.first_slot(epoch))
+        return epoch
+
+    def boot_after(self, epochs: int, instances: tuple[str, ...] = BOTH) -> int:
+        epoch = self.wait_epochs(epochs)
         for name in HOSTS:
-            self.machines[name].begin(*self.install_words(name))
-        wait_until(lambda: all(self.get(name, "/healthz").get("ready") for name in BOTH), LONG, "both instances")
+            if name == "witness" or name in instances:
+                self.machines[name].begin(*self.install_words(name))
+        wait_until(lambda: all(self.get(name, "/healthz").get("ready") for name in instances), LONG, "the instances")
         self.assertEqual(self.chain.time.epoch_of(self.chain.time.slot()), epoch)
         return epoch
 
     def attested(self, first: int, count: int) -> list[int]:
         self.chain.time.wait_slot(self.chain.time.first_slot(first + count) + 2)
         return [self.chain.totals([epoch]).included for epoch in range(first, first + count)]
+
+    def looked_back(self, name: str) -> str:
+        """The instance's first log line about a look-back."""
+        found = re.search(r"looked back for .*", self.machines[name].logs(1000))
+        return found[0] if found else ""
 
     def absences(self) -> list[str]:
         return [one["state"] for one in self.phone.received if one.get("code") == "long_absence"]
@@ -59,6 +84,79 @@ class Absence(AbsenceTest):
             install.kill()
         epoch = self.cut_power(0)
         self.assertEqual(self.attested(epoch + 1, 1), [1])
+
+
+class IdleKeys(AbsenceTest):
+    """As on mainnet, one block earns more than a day's penalties. Validator 0 is in the sync committee."""
+
+    validators = 8
+    proposals_of_ours = 4
+    sim_options = ("--others", 32768, "--sync-seats", 1)
+
+    def balances(self) -> list[int]:
+        return [int(one["balance"]) for one in http_json.get(self.chain.nodes[0] + "/eth/v1/beacon/states/head/validators")["data"]]
+
+    def test_they_resume_after_a_day_whatever_they_earned_before_it(self) -> None:
+        self.install()
+        self.machines["secondary"].end(signal.SIGKILL)
+        epoch = self.wait_epochs(6)
+        before = self.balances()
+        for validator, applied in ((1, epoch + 2), (2, epoch + 100)):
+            http_json.post(self.chain.admin + "/validator", {"top_up": validator, "gwei": 10**9, "epoch": applied})
+        self.chain.time.wait_slot(self.chain.time.first_slot(epoch) + 7)
+        booted = self.cut_power(DAY)
+        gains = [now - then for now, then in zip(self.balances(), before, strict=True)]
+        self.assertTrue(any(0 < gain < 10**8 for gain in gains), "a last block must outweigh the penalties")
+        self.assertGreater(min(gains[1:3]), 9 * 10**8)
+        self.assertEqual(self.attested(booted, 4), [0, 0, 0, 8])
+        self.assertIn("8 keys, 8 with a balance from that time, and with rewards: 0 signs", self.looked_back("primary"))
+        self.assertIn("8 keys, 0 with a balance from that time, and with rewards: 0 signs", self.looked_back("secondary"))
+
+
+class OtherClient(AbsenceTest):
+    """The pair is switched off, and validators 0 to 2 move to a plain client with its own beacon node."""
+
+    nodes = 3
+    validators = 4
+
+    def use_keys_elsewhere(self) -> Primary:
+        """Returns the other client, which a power cut has just stopped."""
+        database = self.make_cluster("other").start()
+        self.holdfast("protection", "enrol", *self.pubkeys(), "--cluster", database.file)
+        folder = self.make_directory("other-keys")
+        for file in pathlib.Path(self.keystores).glob("keystore-000[012].*"):
+            shutil.copy(file, folder)
+        self.install()
+        self.wait_epochs(2)
+        self.switch_off()
+        self.wait_epochs(1)
+        # Its late node makes it vote for other heads than the pair.
+        self.chain.faults(2, lag_ms=self.slot_ms * 6 // 10)
+        other = Primary(self.run_, [self.chain.nodes[2]], folder, database, [*NO_DETECTION, "--fee-recipient", FEE_RECIPIENT], instance="other")
+        self.assertEqual(self.attested(self.wait_epochs(30), 1), [3])
+        other.kill()
+        return other
+
+    def test_balances_reveal_a_client_that_starts_after_the_wait(self) -> None:
+        other = self.use_keys_elsewhere()
+        self.boot_after(4)
+        self.wait_epochs(2)
+        other.start()
+        self.assertEqual(self.attested(self.next_epoch() + 1, 2), [4, 4])
+        self.assertEqual(self.chain.score()["slashable"], [])
+        self.assertIn("4 keys, 4 with a balance from that time, and with rewards: 3 signs", self.looked_back("primary"))
+        self.assertRegex(self.cluster_command("primary", "halts"), r"the balance of validator [012] shows that it has attested")
+
+    def test_rewards_reveal_it_without_a_baseline_and_a_lift_ends_the_halt(self) -> None:
+        self.use_keys_elsewhere()
+        for file in pathlib.Path(self.machines["secondary"].root).rglob("balances.json"):
+            os.remove(file)
+        self.assertEqual(self.attested(self.boot_after(2, ("secondary",)) + 3, 1), [1])
+        self.assertIn("4 keys, 0 with a balance from that time, and with rewards: 3 signs", self.looked_back("secondary"))
+        self.assertRegex(self.cluster_command("secondary", "halts"), r"validator [012] earned an attestation reward in epoch")
+        self.cluster_command("secondary", "lift", "--all")
+        # The primary returns with its baselines from before the absence.
+        self.assertEqual(self.attested(self.cut_power(0) + 3, 1), [4])
 
 
 class OnGnosis(AbsenceTest):
