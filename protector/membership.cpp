@@ -6,6 +6,7 @@
 #include "protector/recovery/stored_clusters.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
+#include "shared/protection/peer_copy.hpp"
 #include "shared/protection/quorum_overlap.hpp"
 #include "shared/protection/reports/error_message.hpp"
 #include "shared/protection/rules.hpp"
@@ -107,10 +108,13 @@ bool Membership::needs_records_of(const std::string& name) const {
     return can_be_confirmed_by(name) && !continuity_.is_vouched_by(name) && succession_.explain().empty();
 }
 
-Task<void> Membership::merge_records(protection::MemberRecords records) {
+Task<Result<void>> Membership::merge_records(protection::MemberRecords records) {
     protection::MemberRecords own;
     own.entries = co_await store_.all_records();
+    own.bound = loss_bound();
     own.restart_bound = restart_bound();
+    const Result<void> plausible = protection::check_peer_copy(records, {&own}, now(), chain_.slots_per_epoch());
+    HOLDFAST_CO_TRY(plausible);
     // A halt or a key's bound may end before the merge is applied.
     for (protection::MemberRecords::Entry& entry : own.entries) {
         entry.record.halted = false;
@@ -121,9 +125,13 @@ Task<void> Membership::merge_records(protection::MemberRecords records) {
     protection::MemberRecords merged = protection::merge_members({&own, &records});
     Command merge = ImportCommand{std::move(merged.entries), false, records.tenure};
     co_await store_.apply(std::move(merge));
+    co_return success();
 }
 
 void Membership::vouched_by(const std::string& name, const Bound& loss, const Bound& restart) {
+    const protection::MemberRecords own{.bound = loss_bound(), .restart_bound = restart_bound()};
+    const protection::MemberRecords claimed{.node = name, .bound = loss, .restart_bound = restart};
+    if (!protection::check_peer_copy(claimed, {&own}, now(), chain_.slots_per_epoch())) return;
     if (can_be_confirmed_by(name)) continuity_.vouched_by(name, loss, restart);
     peer_bounds_[name] = {std::max(loss, restart), clock_.steady()};
     look();

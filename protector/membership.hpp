@@ -77,8 +77,8 @@ public:
     void vouched_by(const std::string& name, const protection::Bound& loss, const protection::Bound& restart);
     // Whether that member can confirm this protector only after merge_records().
     [[nodiscard]] bool needs_records_of(const std::string& name) const;
-    // Stores another member's records, bounds and generation.
-    Task<void> merge_records(protection::MemberRecords records);
+    // Stores another member's records, bounds and generation, unless they fail check_peer_copy().
+    Task<Result<void>> merge_records(protection::MemberRecords records);
     // The peers whose records can replace the stored restart bound, because their own bounds are lower. Empty if they are too
     // few.
     [[nodiscard]] std::vector<std::string> late_confirmers() const;

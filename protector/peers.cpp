@@ -132,7 +132,7 @@ bool Peers::take(Peer& peer, const Result<PeerAnswer>& answer) {
 }
 
 // After a failure, the next exchange tries again.
-Task<void> Peers::confirm(const Peer& peer, PeerAnswer answer) {
+Task<void> Peers::confirm(Peer& peer, PeerAnswer answer) {
     Membership& self = parts_.membership;
     if (self.needs_records_of(peer.member.name)) {
         if (!self.votes()) co_return;
@@ -143,7 +143,12 @@ Task<void> Peers::confirm(const Peer& peer, PeerAnswer answer) {
         if (!records || records.value().rejoining || !check_node(peer.member, records.value().node) || !self.votes()) co_return;
         // Halts have their own exchange, which knows of lifts.
         for (auto& entry : records.value().entries) entry.record.halted = false;
-        co_await self.merge_records(std::move(records).value());
+        const Result<void> merged = co_await self.merge_records(std::move(records).value());
+        if (!merged) {
+            if (std::exchange(peer.refused_copy, merged.error().message) != merged.error().message)
+                log_error("Protector {}", merged.error().message);
+            co_return;
+        }
     }
     self.vouched_by(peer.member.name, answer.bound, answer.restart_bound);
 }

@@ -52,6 +52,7 @@ private:
         bool refused{false};  // for its release
         bool failed{false};
         net::TaggedClient requests{};
+        std::string refused_copy{};  // the reason that was last logged
     };
 
     Parts parts_;
@@ -64,7 +65,7 @@ private:
     Task<Result<protection::PeerAnswer>> exchange_in(Peer& peer, protection::ClusterId cluster);
     // Returns whether the peer is fit to confirm this protector.
     bool take(Peer& peer, const Result<protection::PeerAnswer>& answer);
-    Task<void> confirm(const Peer& peer, protection::PeerAnswer answer);
+    Task<void> confirm(Peer& peer, protection::PeerAnswer answer);
 };
 
 }  // namespace holdfast::protector

@@ -7,6 +7,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/protection/messages.hpp"
+#include "shared/protection/peer_copy.hpp"
 #include "shared/protection/release_check.hpp"
 #include "shared/protection/rules.hpp"
 #include "shared/protection/wire.hpp"
@@ -74,10 +75,13 @@ Task<void> MembershipSync::replace_restart_bound(std::vector<std::string> peers)
         Result<MemberRecords> records = co_await fetch_records_in(*cluster.member(name), membership.cluster_id());
         if (records && !records.value().rejoining) responses.push_back(std::move(records).value());
     }
-    if (responses.size() < protection::rejoin_answers_needed(cluster.members.size(), cluster.quorum)) co_return;
     std::vector<const MemberRecords*> sources;
     sources.reserve(responses.size());
     for (const MemberRecords& response : responses) sources.push_back(&response);
+    std::erase_if(sources, [&, all = sources](const MemberRecords* one) {
+        return !protection::check_peer_copy(*one, all, membership.now(), cluster.chain.slots_per_epoch);
+    });
+    if (sources.size() < protection::rejoin_answers_needed(cluster.members.size(), cluster.quorum)) co_return;
     MemberRecords merged = protection::merge_members(sources);
     if (merged.restart_bound >= replaced || membership.late_confirmers().empty()) co_return;
     // A peer may have missed `holdfast protection complete`. Its bounds would lock keys out, and the restart bound does not.
@@ -90,7 +94,7 @@ Task<void> MembershipSync::replace_restart_bound(std::vector<std::string> peers)
     co_await dependencies_.store.apply(std::move(merge));
     Command confirm = ConfirmCommand{replaced, merged.restart_bound};
     co_await dependencies_.store.apply(std::move(confirm));
-    log_info("The records of {} other protectors have replaced the restart bound of epoch {}", responses.size(),
+    log_info("The records of {} other protectors have replaced the restart bound of epoch {}", sources.size(),
              replaced.target.value);
 }
 
@@ -107,15 +111,20 @@ Task<void> MembershipSync::fetch_records(protection::ClusterMember member) {
         records = co_await fetch_records_in(member, newest);
         if (!records && !first.error().message.empty()) records = first.error();
     }
-    if (!records) {
+    Result<void> merged = success();
+    if (records) {
+        if (!in_force(protection::Rule::kChangeTakesRecords)) records.value().entries.clear();
+        merged = co_await dependencies_.membership.merge_records(std::move(records).value());
+    } else {
+        merged = records.error();
+    }
+    if (!merged) {
         std::string& last_error = last_errors_[member.name];
-        if (last_error != records.error().message)
-            log_info("Membership change is waiting for {}: {}", member.name, records.error().message);
-        last_error = records.error().message;
+        if (last_error != merged.error().message)
+            log_info("Membership change is waiting for {}: {}", member.name, merged.error().message);
+        last_error = merged.error().message;
         co_return;
     }
-    if (!in_force(protection::Rule::kChangeTakesRecords)) records.value().entries.clear();
-    co_await dependencies_.membership.merge_records(std::move(records).value());
     co_await dependencies_.membership.on_told(member.name, stage);
 }
 

@@ -1,7 +1,6 @@
 #include "protector/stops/halt_store.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <unordered_set>
 
 #include "shared/base/busy_guard.hpp"
@@ -9,6 +8,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/protection/admin/admin_client.hpp"
+#include "shared/protection/stops/confirmed_lifts.hpp"
 #include "shared/protection/stops/halt_messages.hpp"
 
 namespace holdfast::protector {
@@ -76,9 +76,10 @@ Task<std::vector<HaltRecord>> copy_halts(Clock& clock, net::HttpClient& http, co
     protection::AdminClient client{clock, http, cluster};
     auto call = protection::halt_records_call();
     const auto replies = co_await client.send(std::move(call), std::move(options));
-    std::vector<HaltRecord> copied;
-    for (const auto& reply : replies) std::ranges::copy(reply.value.records, std::back_inserter(copied));
-    co_return copied;
+    std::vector<std::vector<HaltRecord>> copies;
+    copies.reserve(replies.size());
+    for (const auto& reply : replies) copies.push_back(reply.value.records);
+    co_return protection::without_unconfirmed_lifts({}, copies, cluster.quorum, clock.now());
 }
 
 Task<Result<std::uint64_t>> HaltStore::halt(HaltRecord halt, bool by_operator) {

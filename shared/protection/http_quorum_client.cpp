@@ -17,6 +17,7 @@
 #include "shared/protection/quorum_overlap.hpp"
 #include "shared/protection/quorum_tally.hpp"
 #include "shared/protection/rules.hpp"
+#include "shared/protection/stops/confirmed_lifts.hpp"
 #include "shared/protection/stops/dispute_messages.hpp"
 #include "shared/protection/stops/halt_messages.hpp"
 #include "shared/protection/stops/halts.hpp"
@@ -509,10 +510,12 @@ Task<HaltExchange> HttpQuorumClient::exchange_halts(std::shared_ptr<const HaltRe
 
     HaltExchange exchange;
     std::map<PublicKey, std::size_t> flags;
+    std::vector<std::vector<HaltRecord>> copies;
     for (MemberHalts& response : gathering->answers) {
-        std::ranges::move(response.records, std::back_inserter(exchange.records));
-        for (const PublicKey& key : response.flagged) ++flags[key];
+        copies.push_back(std::move(response.records));
+        for (const PublicKey& key : std::set(std::from_range, response.flagged)) ++flags[key];
     }
+    exchange.records = without_unconfirmed_lifts(*known, copies, quorum(), group_.clock.now());
     if (!exchange.records.empty()) {
         auto merged = std::make_shared<HaltRecords>(*known);
         merged->merge(exchange.records);

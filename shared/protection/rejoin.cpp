@@ -4,6 +4,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "shared/protection/peer_copy.hpp"
 #include "shared/protection/quorum_overlap.hpp"
 #include "shared/protection/rules.hpp"
 
@@ -56,7 +57,7 @@ void merge_block(ValidatorRecord& into, const ValidatorRecord& from) {
 }
 
 Result<std::vector<const MemberRecords*>> usable_answers(const std::vector<MemberRecords>& answers, std::size_t members,
-                                                         std::size_t quorum, ChainTime now) {
+                                                         std::size_t quorum, ChainTime now, std::uint64_t slots_per_epoch) {
     std::vector<const MemberRecords*> usable;
     std::string left_out;
     for (const MemberRecords& answer : answers) {
@@ -71,12 +72,18 @@ Result<std::vector<const MemberRecords*>> usable_answers(const std::vector<Membe
         }
         usable.push_back(&answer);
     }
+    std::string refusals;
+    std::erase_if(usable, [&, all = usable](const MemberRecords* answer) {
+        const Result<void> plausible = check_peer_copy(*answer, all, now, slots_per_epoch);
+        if (!plausible) refusals += "; " + plausible.error().message;
+        return !plausible;
+    });
     const std::size_t needed = in_force(Rule::kRejoinReadsEnough) ? rejoin_answers_needed(members, quorum) : 1;
     if (usable.size() >= needed) return usable;
     std::string sentence = "only " + std::to_string(usable.size()) + " of the " + std::to_string(needed) +
                            " other protectors needed have sent their records";
     if (!left_out.empty()) sentence += " (" + left_out + " rejoined recently and does not count yet)";
-    return failure(ErrorCode::kUnavailable, std::move(sentence));
+    return failure(ErrorCode::kUnavailable, sentence + refusals);
 }
 
 std::vector<MemberRecords::Entry> merge_entries(const std::vector<const MemberRecords*>& answers) {
@@ -153,7 +160,7 @@ Result<RejoinPlan> plan_rejoin(const std::vector<MemberRecords>& answers, std::s
                        "a cluster with a single protector cannot rejoin: create a new database with --init, and import an "
                        "EIP-3076 file that was exported after the last signature");
     }
-    HOLDFAST_TRY(const auto usable, usable_answers(answers, members, quorum, now));
+    HOLDFAST_TRY(const auto usable, usable_answers(answers, members, quorum, now, slots_per_epoch));
     RejoinPlan plan;
     MemberRecords merged = merge_members(usable);
     plan.entries = std::move(merged.entries);

@@ -21,18 +21,18 @@ inline constexpr std::uint64_t kMarginSlots = 32;
 
 // What one member knows of everything.
 struct MemberRecords {
-    std::string node;
+    std::string node{};
     bool rejoining{false};  // its own floor is still ahead of its clock: it doesn't count
-    ChainTime now;          // by its clock
-    Tenure tenure;
-    Position seen_of_asker;  // the highest position it has seen of the one that asks
+    ChainTime now{};        // by its clock
+    Tenure tenure{};
+    Position seen_of_asker{};  // the highest position it has seen of the one that asks
     std::uint64_t highest_target{0};
     std::uint64_t highest_slot{0};
     struct Entry {
         PublicKey key;
         ValidatorRecord record;
     };
-    std::vector<Entry> entries;
+    std::vector<Entry> entries{};
     Bound bound{};  // its loss bound, for all keys
     Bound restart_bound{};
 };

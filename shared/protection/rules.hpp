@@ -62,6 +62,9 @@ enum class Rule : std::uint8_t {
     kRejoinTakesBound,
     kWaiverNeedsLaterBlock,
     kLossNotWaived,
+    // one protector's word
+    kLiftNeedsSecondProtector,
+    kPeerCopyNotInFuture,
     // disputes
     kDisputeBlocksAttestations,
     kLast = kDisputeBlocksAttestations,

@@ -69,6 +69,8 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames{"kill",
                                                                 "cut-members",
                                                                 "protector-clock-ahead",
                                                                 "protector-clock-behind",
+                                                                "false-lifts",
+                                                                "future-records",
                                                                 "lose-disk",
                                                                 "restore-disk",
                                                                 "empty-slots",
@@ -388,10 +390,11 @@ std::optional<Scenario> parse_scenario(const std::string& text) {
 std::string why_invalid(const Scenario& scenario) {
     using enum FaultKind;
     constexpr std::array kNotInClusters{
-        kCutPair,        kSignerDown, kSignerUnhealthy, kHalt,          kSecondSigner,   kSecondInstallation, kClone,
-        kConflicts,      kLoseData,   kRestoreData,     kEmptyFile,     kMissingFile,    kLoseDisk,           kRestoreDisk,
-        kLostSync,       kOrphan,     kDisconnected,    kRejectsValid,  kAcceptsInvalid, kOtherBranch,        kBranchStake,
-        kCheckpointSync, kElOffline,  kElSyncing,       kRefusesBlocks, kSlowPayloads,   kRefusesPayloads};
+        kCutPair,        kSignerDown,   kSignerUnhealthy, kHalt,           kSecondSigner, kSecondInstallation,
+        kClone,          kConflicts,    kLoseData,        kRestoreData,    kEmptyFile,    kMissingFile,
+        kLoseDisk,       kRestoreDisk,  kLostSync,        kOrphan,         kDisconnected, kRejectsValid,
+        kAcceptsInvalid, kOtherBranch,  kBranchStake,     kCheckpointSync, kElOffline,    kElSyncing,
+        kRefusesBlocks,  kSlowPayloads, kRefusesPayloads, kFalseLifts,     kFutureRecords};
     if (std::string problem = why_invalid_chain(scenario); !problem.empty()) return problem;
     for (const Fault& fault : scenario.faults) {
         const std::string name{name_of(fault.kind)};

@@ -114,6 +114,8 @@ enum class FaultKind : std::uint8_t {
     kCutMembers,            // from the other protectors
     kProtectorClockAhead,   // `amount`: milliseconds
     kProtectorClockBehind,  // `amount`: milliseconds
+    kFalseLifts,            // it tells instances and peers that every halt was lifted
+    kFutureRecords,         // it tells its peers of records, or with `amount` 1 of a bound, a million epochs ahead
     kLoseDisk,              // the protector is down, and returns without a database; `amount` 1: started with --init by mistake
     kRestoreDisk,           // the same, with the data directory of `amount` slots before
     // No targets.

@@ -56,6 +56,10 @@ void note_lift(HaltRecord& halt, const PublicKey& key, WallTime time) {
 // Each protector stamps an operator's command itself. The earliest stamp wins, so that all copies become equal.
 void merge_halt(HaltRecord& into, const HaltRecord& from) {
     const WallTime time = whole_milliseconds(from.time);
+    // Only a wrong copy has another kind under the same id. The stricter kind wins, whichever came first.
+    if (from.reason == HaltReason::kRemoved && into.reason != from.reason) return;
+    if (into.reason == HaltReason::kRemoved && into.reason != from.reason) into = {from.id, from.reason, time, from.evidence};
+    into.installation = into.installation || from.installation;
     if (std::tie(time, from.evidence) < std::tie(into.time, into.evidence)) {
         into.time = time;
         into.evidence = from.evidence;

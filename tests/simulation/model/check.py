@@ -20,6 +20,7 @@ MODEL = Path(__file__).with_name("quorum.pml")
 CHANGES = Path(__file__).with_name("membership.pml")  # its flags begin with -DSTARTS
 RECOVERY = Path(__file__).with_name("recovery.pml")  # its flags begin with -DRECOVERY
 HALTS = Path(__file__).with_name("halts.pml")  # its flags begin with -DHALTS
+LIFTS = Path(__file__).with_name("lifts.pml")  # its flags begin with -DLIFTS
 EVIDENCE = Path(__file__).with_name("evidence.pml")  # its flags begin with -DEVIDENCE
 ABSENCE = Path(__file__).with_name("absence.pml")  # its flags begin with -DABSENCE
 SKIPPED = 77
@@ -32,6 +33,7 @@ INTACT = [
     ("-DEVIDENCE", "evidence: one node lies"),
     ("-DEVIDENCE -DSHARED", "evidence: a node of both instances lies"),
     ("-DHALTS -DN=1 -DQ=1 -DFAULTS=3", "halts: 1 of 1, three restores"),
+    ("-DLIFTS -DN=3 -DQ=2 -DFAULTS=2 -DLIAR", "lifts: 2 of 3, one protector lies, and two disks are lost"),
     ("", "2 of 3"),
     ("-DLOSSES=1", "2 of 3, a disk is lost"),
     ("-DSTARTS=3", "changes of members: 2 of 3, two operators, three restarts with another file"),
@@ -41,6 +43,7 @@ INTACT = [
     ("-DRECOVERY -DN=1 -DQ=1 -DRESTORE -DNEW_DATABASES -DRIVAL", "1 of 1: two new databases, and a live rival branch"),
 ]
 INTACT_LARGE = [
+    ("-DLIFTS -DN=4 -DQ=3 -DFAULTS=2 -DLIAR", "lifts: 3 of 4, one protector lies, and two disks are lost"),
     ("-DHALTS -DN=3 -DQ=2 -DFAULTS=3", "halts: 2 of 3, three rejoins, or restores of any protectors together"),
     ("-DRECOVERY -DN=5 -DQ=4 -DREPLACE", "4 of 5: each side of a partition replaces members that live"),
     ("-DRECOVERY -DN=3 -DQ=2 -DSNAPSHOT", "2 of 3: all are restored from one snapshot"),
@@ -58,6 +61,8 @@ INTACT_LARGE = [
     ("-DN=4 -DQ=3 -DRESTORES=1", "3 of 4, an old backup that the others have seen beyond"),
 ]
 MUTANTS = [
+    ("-DLIFTS -DN=3 -DQ=2 -DFAULTS=0 -DLIAR -DNO_SECOND_PROTECTOR", "lifts: an instance believes one protector"),
+    ("-DLIFTS -DN=3 -DQ=2 -DFAULTS=1 -DLIAR -DNO_SECOND_PEER", "lifts: a rejoin believes one peer"),
     ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_RESEND", "halts: the instance does not resend a halt after a restore"),
     ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_LIFT_RELAY", "halts: the instance does not resend a lift after a restore"),
     ("-DHALTS -DN=3 -DQ=2 -DFAULTS=1 -DNO_REJOIN_RECORDS", "halts: a rejoin copies flags without their halts"),
@@ -125,6 +130,7 @@ def search(flags):
         model = CHANGES if flags.startswith("-DSTARTS") else MODEL
         model = RECOVERY if flags.startswith("-DRECOVERY") else model
         model = HALTS if flags.startswith("-DHALTS") else model
+        model = LIFTS if flags.startswith("-DLIFTS") else model
         model = EVIDENCE if flags.startswith("-DEVIDENCE") else model
         model = ABSENCE if flags.startswith("-DABSENCE") else model
         made = run(["spin", "-a", *flags.split(), str(model)], folder)

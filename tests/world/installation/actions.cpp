@@ -145,6 +145,7 @@ void add_installation(World& world) {
     }
     add_settings_server(installation);
     add_data_faults(installation);
+    add_false_reports(installation);
     add_copies(installation);
     add_approval_faults(installation);
     if (world.scenario.remote_signer != 0) add_remote_signers(installation);

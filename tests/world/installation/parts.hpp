@@ -11,6 +11,8 @@ void add_data_faults(Installation& installation);
 void add_copies(Installation& installation);
 // Kills at an approval, repeated requests for approval, and requests that conflict with signed messages.
 void add_approval_faults(Installation& installation);
+// Protectors that report lifts or records which nobody has made.
+void add_false_reports(Installation& installation);
 // A Web3Signer for each instance, with the keys of the plan's folder.
 void add_remote_signers(Installation& installation);
 

@@ -1,0 +1,19 @@
+// One protector's word stops, but never permits (invariant S2 in docs/develop/audit.md). Its halts count at once. Its lifts
+// count only if another protector has them too: protectors learn of lifts only from operators and instances, and from their
+// peers by this same rule (tests/simulation/model/lifts.pml). Pure.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "shared/protection/stops/halt_records.hpp"
+
+namespace holdfast::protection {
+
+// What may be merged into `known`. Each of `copies` holds the records of one protector. With a `quorum` of one, that protector
+// needs no confirmation.
+[[nodiscard]] std::vector<HaltRecord> without_unconfirmed_lifts(const HaltRecords& known,
+                                                                const std::vector<std::vector<HaltRecord>>& copies,
+                                                                std::size_t quorum, WallTime now);
+
+}  // namespace holdfast::protection
