@@ -516,7 +516,10 @@ Task<HaltExchange> HttpQuorumClient::exchange_halts(std::shared_ptr<const HaltRe
         for (const PublicKey& key : std::set(std::from_range, response.flagged)) ++flags[key];
     }
     exchange.records = without_unconfirmed_lifts(*known, copies, quorum(), group_.clock.now());
-    if (!exchange.records.empty()) {
+    const auto can_change_listed = [&known](const HaltRecord& record) {
+        return record.active() || known->find(record.id) != nullptr;
+    };
+    if (std::ranges::any_of(exchange.records, can_change_listed)) {
         auto merged = std::make_shared<HaltRecords>(*known);
         merged->merge(exchange.records);
         known = std::move(merged);

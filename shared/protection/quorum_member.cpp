@@ -375,6 +375,10 @@ Task<Result<MemberHalts>> QuorumMember::exchange_halts(RequestHead head, std::sh
         const bool done = response.digest == known->digest() || !request.records.empty();
         if (!done) request.records = known->differing_from(response.records);
         if (!done && !request.records.empty()) continue;
+        std::erase_if(response.records, [&known](const HaltRecord& record) {
+            const HaltRecord* own = known->find(record.id);
+            return own != nullptr && *own == record;
+        });
         MemberHalts halts{std::move(response.records), std::move(response.flagged)};
         co_return halts;
     }

@@ -41,7 +41,7 @@ struct KeyGroups {
         reader.array([&] {
             Group group;
             group_json.read(reader, group);
-            for (const PublicKey& key : group.second) values.emplace(key, group.first);
+            for (const PublicKey& key : group.second) values.emplace_hint(values.end(), key, group.first);
         });
     }
 };

@@ -74,6 +74,21 @@ void merge_halt(HaltRecord& into, const HaltRecord& from) {
     std::erase_if(into.keys, [&into](const PublicKey& key) { return into.lifted.contains(key); });
 }
 
+Root digest_of_records(const std::map<HaltId, HaltRecord>& records) {
+    JsonWriter json;
+    json.array([&] {
+        for (const auto& [id, halt] : records) write_halt_record(json, halt);
+    });
+    return hash_text(json.take());
+}
+
+void add_latest_times(std::unordered_map<PublicKey, WallTime>& times, const HaltRecord& halt) {
+    for (const auto& [key, time] : halt.lifted) {
+        WallTime& latest = times[key];
+        latest = std::max(latest, time);
+    }
+}
+
 }  // namespace
 
 std::string_view halt_reason_name(HaltReason reason) { return row_of(reason).name; }
@@ -102,14 +117,24 @@ std::string describe(const HaltRecord& halt) {
 
 std::vector<HaltId> HaltRecords::merge(const std::vector<HaltRecord>& others) {
     std::vector<HaltId> changed;
+    bool only_new_removals = true;
     for (const HaltRecord& other : others) {
         const HaltRecord empty{other.id, other.reason, whole_milliseconds(other.time), other.evidence, {}, other.installation};
         const auto [entry, is_new] = records_.try_emplace(other.id, empty);
         const HaltRecord before = entry->second;
         merge_halt(entry->second, other);
-        if (is_new || entry->second != before) changed.push_back(other.id);
+        if (!is_new && entry->second == before) continue;
+        changed.push_back(other.id);
+        const bool is_removal = other.reason == HaltReason::kRemoved && other.keys.empty() && !other.installation;
+        only_new_removals = only_new_removals && is_new && is_removal;
     }
-    if (!changed.empty()) rebuild_index();
+    if (changed.empty()) return changed;
+    digest_ = digest_of_records(records_);
+    if (only_new_removals) {
+        for (const HaltId id : changed) add_latest_times(removed_, records_.at(id));
+    } else {
+        rebuild_index();
+    }
     return changed;
 }
 
@@ -120,18 +145,12 @@ void HaltRecords::rebuild_index() {
     listed_in_.clear();
     lifted_.clear();
     removed_.clear();
-    JsonWriter json;
-    json.array([&] {
-        for (const auto& [id, halt] : records_) write_halt_record(json, halt);
-    });
-    digest_ = hash_text(json.take());
     for (const auto& [id, halt] : records_) {
         if (halt.active()) active_.push_back(id);
         if (halt.installation) of_installation_.push_back(id);
         listed_.insert(halt.keys.begin(), halt.keys.end());
         for (const PublicKey& key : halt.keys) listed_in_.emplace(key, id);
-        auto& times = halt.reason == HaltReason::kRemoved ? removed_ : lifted_;
-        for (const auto& [key, time] : halt.lifted) times[key] = std::max(times[key], time);
+        add_latest_times(halt.reason == HaltReason::kRemoved ? removed_ : lifted_, halt);
     }
 }
 

@@ -71,9 +71,13 @@ Task<void> HaltWatch::load() {
 
 void HaltWatch::store() const {
     if (!loaded_ || !file_.enabled()) return;
-    protection::HaltsFile content{records_->all(), {}, doubt_, cleared_};
+    protection::HaltsFile content{{}, {}, doubt_, cleared_};
     for (const auto& [key, since] : flagged_) content.flagged.push_back(key);
-    file_.store([content = std::move(content)] { return render(content); });
+    file_.store([content = std::move(content), records = records_] {
+        protection::HaltsFile whole = content;
+        whole.records = records->all();
+        return render(whole);
+    });
 }
 
 // Late in the slot, when its duties are done and a lift or halt is in time for the next one.
