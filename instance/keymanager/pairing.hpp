@@ -20,9 +20,6 @@ struct Contact {
 struct PairingFacts {
     std::string approved{};                   // by the operator; may be empty
     bool secret_is_for_first_pairing{false};  // --first-pairing-secret-file
-};                                            // --keymanager-retired
-std::uint64_t now{0};                         // Unix time
-bool uses_secret{false};                      // --pairing-secret-file
 };
 
 enum class Admission : std::uint8_t {

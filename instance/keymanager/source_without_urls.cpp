@@ -19,12 +19,12 @@ namespace holdfast::keymanager {
 
 namespace {
 
-using BuilderList = std::vector<signing::ExternalBuilder>;
+using SourceBuilders = std::vector<signing::ExternalBuilder>;
 
 // The lists of a file that are not empty. An empty list holds no URL, and turns builders off.
 struct BuilderLists {
-    BuilderList general{};  // [[builders]], or those of default_config
-    std::map<PublicKey, BuilderList> by_key{};
+    SourceBuilders general{};  // [[builders]], or those of default_config
+    std::map<PublicKey, SourceBuilders> by_key{};
 
     [[nodiscard]] bool empty() const { return general.empty() && by_key.empty(); }
     [[nodiscard]] Root digest() const {
@@ -34,23 +34,23 @@ struct BuilderLists {
     }
 };
 
-BuilderList take_builder_list(signing::KeySettings& settings) {
+SourceBuilders take_builder_list(signing::KeySettings& settings) {
     std::optional<signing::BuilderSettings>& config = settings.builder_config;
     if (!config || !config->builders || config->builders->empty()) return {};
-    return std::exchange(config->builders, std::nullopt).value_or(BuilderList{});
+    return std::exchange(config->builders, std::nullopt).value_or(SourceBuilders{});
 }
 
 BuilderLists take_builder_lists(duties::ProposerFile& file) {
     BuilderLists lists{file.builders.empty() ? take_builder_list(file.defaults) : std::exchange(file.builders, {})};
     for (auto& [key, settings] : file.by_key) {
-        BuilderList list = take_builder_list(settings);
+        SourceBuilders list = take_builder_list(settings);
         if (!list.empty()) lists.by_key.emplace(key, std::move(list));
     }
     return lists;
 }
 
 // In a proposer configuration, a list turns builders on, which the new version may have turned off.
-void put_builder_list(BuilderList list, bool is_proposer_config, signing::KeySettings& settings) {
+void put_builder_list(SourceBuilders list, bool is_proposer_config, signing::KeySettings& settings) {
     if (list.empty() || (is_proposer_config && settings.builder != true)) return;
     settings.fill_up({.builder_config = signing::BuilderSettings{.builders = std::move(list)}});
 }
