@@ -41,7 +41,7 @@ std::string distributed_exit_advice(const std::string& folder) {
 }
 
 struct ExitKeys {
-    signing::KeyFolder folder;
+    signing::KeyFolder folder{};
     InstanceKeys running{};
     std::optional<signing::KeystoreLoad> opened{};  // `folder`, if it had to be decrypted to name its keys
 };
@@ -50,7 +50,8 @@ Result<ExitKeys> keys_to_exit(const ExitOptions& options) {
     ExitKeys keys{.running = options.keys.instance ? find_instance_keys(*options.keys.instance) : InstanceKeys{}};
     // The files add the keystores that the instance loads at its next start.
     Result<Installation> installation = find_installed_keys(options.keys, options.data_dir);
-    if (!installation && keys.running.empty()) return installation.error();
+    if (!installation && keys.running.local.empty() && (options.all || keys.running.remote.empty()))
+        return installation.error();
     if (installation) keys.folder = installation.value().folder;
     // Beside keystores, --all has never included remote keys, and an exit cannot be undone.
     if (options.all && !(keys.folder.keys.empty() && keys.running.local.empty())) keys.running.remote.clear();

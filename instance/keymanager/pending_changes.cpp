@@ -189,8 +189,8 @@ Task<void> PendingChanges::exchange(Protector& protector) {
 }
 
 Task<void> PendingChanges::merge(Protector& protector, protection::SealedMessage message) {
-    const SourceRow* known = manager_.key_registry().find_source(kProposerSettingsSource, message.from);
-    auto work = [key = key_sync_.pairing_key(), message, known = known == nullptr ? std::nullopt : std::optional{*known}] {
+    const SourceRow* row = manager_.key_registry().find_source(kProposerSettingsSource, message.from);
+    auto work = [key = key_sync_.pairing_key(), message, known = row == nullptr ? std::nullopt : std::optional{*row}] {
         const Result<std::string> text = key->decrypt(message.pairing_key, *message.sealed, SealPurpose::kPendingChanges);
         return std::optional{text ? parse_pending(text.value(), known) : Result<PendingMessage>{text.error()}};
     };

@@ -106,12 +106,15 @@ std::string render_as_toml(const duties::ProposerFile& file) {
     return text;
 }
 
-// In the format that the row has. The new digest tells the file's owner that this is not its file.
-void replace_source_text(const duties::ProposerFile& file, SourceRow& row) {
+// In the format that the row has. The new digest tells the file's owner that this is not its file. Returns false, and
+// changes nothing, if the text is too large for key sync, as it can be once YAML aliases are expanded.
+bool replace_source_text(const duties::ProposerFile& file, SourceRow& row) {
     const SourceVersion version = make_source_version(
         signing::is_proposer_config(*row.text) ? render_as_proposer_config(file) : render_as_toml(file), {});
+    if (!fits_key_sync(*version.text)) return false;
     row.text = version.text;
     row.digest = version.digest;
+    return true;
 }
 
 }  // namespace
@@ -124,7 +127,7 @@ Result<PendingSource> remove_urls(const SourceRow& row) {
     // Also in a comment or an unused field. JSON may escape the slashes.
     if (lists.empty() && !row.text->contains("://") && !row.text->contains(R"(:\/)")) return source;
     if (!lists.empty()) source.builders_digest = lists.digest();
-    replace_source_text(file, source.row);
+    if (!replace_source_text(file, source.row)) return failure(ErrorCode::kInvalidArgument, "the source is too large");
     --source.row.stamp.number;
     return source;
 }
@@ -137,7 +140,7 @@ Result<PendingSource> keep_known_builders(PendingSource source, const std::optio
     if (!previous) return source;
     HOLDFAST_TRY(duties::ProposerFile file, duties::parse_received(source.row));
     put_builder_lists(take_builder_lists(previous.value()), signing::is_proposer_config(*source.row.text), file);
-    replace_source_text(file, source.row);
+    if (!replace_source_text(file, source.row)) return source;
     if (take_builder_lists(file).digest() == source.builders_digest) source.builders_digest.reset();
     return source;
 }

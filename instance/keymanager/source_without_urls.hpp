@@ -14,7 +14,7 @@ struct PendingSource {
 };
 
 // A row without URLs is returned unchanged. Otherwise the result's stamp lies between those of the previous version and of
-// `row`, so that `row` replaces it later. Fails if the text is invalid.
+// `row`, so that `row` replaces it later. Fails if the text is invalid or too large.
 [[nodiscard]] Result<PendingSource> remove_urls(const SourceRow& row);
 
 // Adds the lists of builders from `known`, which is the recipient's latest version of that source, if it has one.

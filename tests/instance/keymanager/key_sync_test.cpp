@@ -2,11 +2,11 @@
 // Method: managers on the virtual clock.
 #include "instance/keymanager/key_sync.hpp"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <filesystem>
-#include <format>
 #include <memory>
 #include <optional>
 #include <string>
@@ -219,7 +219,7 @@ struct PendingFile : ::testing::Test {
 
 TEST_F(PendingFile, InTomlArrivesWithoutUrls) {
     check_format([](const Address& address, const std::string& url) {
-        return std::format(R"([keys."{0}"]
+        return fmt::format(R"([keys."{0}"]
 fee_recipient = "{2}"
 gas_limit = 7
 graffiti = "a \"b\""
@@ -239,7 +239,7 @@ min_bid = 9
 
 TEST_F(PendingFile, AsAProposerConfigurationArrivesWithoutUrls) {
     check_format([](const Address& address, const std::string& url) {
-        return std::format(R"(proposer_config:
+        return fmt::format(R"(proposer_config:
   "{0}":
     fee_recipient: "{2}"
     graffiti: "a: b"
@@ -256,12 +256,12 @@ default_config:
 }
 
 TEST_F(PendingFile, WithUrlsThatHaveNoEffectIsComplete) {
-    edit(std::format(R"({{"default_config": {{"fee_recipient": "{}", "builder": {{"relays": ["https:\/\/relay.test"]}}}}}})",
+    edit(fmt::format(R"({{"default_config": {{"fee_recipient": "{}", "builder": {{"relays": ["https:\/\/relay.test"]}}}}}})",
                      to_hex(Address{{1}})));
     EXPECT_TRUE(render_pending(sender.since(0, "", SIZE_MAX)).complete);
     EXPECT_TRUE(pass_through_protectors());
     expect_all_settings();
-    edit(std::format("# See https://wiki.test\n[keys.\"{}\"]\nenabled = false\n", to_hex(key_of(0))));
+    edit(fmt::format("# See https://wiki.test\n[keys.\"{}\"]\nenabled = false\n", to_hex(key_of(0))));
     EXPECT_TRUE(pass_through_protectors());
     expect_all_settings();
 }
