@@ -57,7 +57,7 @@ TEST(Rejoin, ImportedMarksFarAhead_NeitherRaiseNorLowerTheFloor) {
         MemberRecords imported = answer("p2", vote(20, target, 1));
         imported.highest_slot = target;
         imported.tenure = {~std::uint64_t{0}, "a client's mistake", {}};
-        MemberRecords other = answer("p3", {});
+        MemberRecords other = answer("p3", vote(20, target, 1));
         other.tenure = {7, "secondary", {}};
         const auto result = plan({imported, other});
         ASSERT_TRUE(result);
