@@ -40,6 +40,14 @@ constexpr std::size_t kDecryptionPriority = WorkerPool::kMiddle + 1;
 // A retired instance with a more recent heartbeat is considered alive.
 constexpr Duration kRetiredHeartbeatAge = std::chrono::minutes{1};
 
+void add_applied_entries(KeyRegistry& registry, const ManagerHooks& hooks, const std::vector<PublicKey>& keys) {
+    if (!hooks.applied_entry) return;
+    for (const PublicKey& key : keys) {
+        const signing::KeySettings entry = hooks.applied_entry(key);
+        if (!entry.empty() && registry.allows(key)) registry.add_applied_entry(key, entry);
+    }
+}
+
 }  // namespace
 
 // The keystores of one request, shared with the threads that decrypt them.
@@ -132,20 +140,13 @@ std::map<PublicKey, std::string> Manager::remote_keys() const {
     return keys;
 }
 
-void Manager::record_applied_entries() {
-    if (!hooks_.applied_entry) return;
-    for (const PublicKey& key : key_registry_.in_state(KeyState::kUsed)) {
-        const signing::KeySettings entry = hooks_.applied_entry(key);
-        if (!entry.empty()) key_registry_.add_applied_entry(key, entry);
-    }
-}
+void Manager::record_applied_entries() { add_applied_entries(key_registry_, hooks_, key_registry_.in_state(KeyState::kUsed)); }
 
 ChangeLog::Settings Manager::settings_of(const PublicKey& key) const {
     return {key_registry_.choice(key), hooks_.effective ? hooks_.effective(key) : signing::KeySettings{}};
 }
 
 void Manager::notify_changed(bool keys, bool choices) {
-    if (keys) record_applied_entries();
     if (keys) std::erase_if(damaged_, [this](const auto& one) { return !has_keystore(one.first); });
     if (keys && hooks_.on_keys) hooks_.on_keys();
     if (choices && hooks_.on_settings) hooks_.on_settings();
@@ -159,6 +160,7 @@ void Manager::notify_settings_changed(const std::vector<PublicKey>& keys) {
 }
 
 void Manager::notify_keys_changed(const std::vector<PublicKey>& keys) {
+    add_applied_entries(key_registry_, hooks_, keys);
     notify_settings_changed(keys);
     notify_changed(true, false);
 }
@@ -469,7 +471,8 @@ Task<Result<std::string>> Manager::stop_signing(std::vector<PublicKey> keys, std
     }
     log.write();
     hooks_.remove(keys);
-    hooks_.use_remote(remote_keys());
+    if (std::ranges::any_of(keys, [this](const PublicKey& key) { return key_registry_.find(key)->remote; }))
+        hooks_.use_remote(remote_keys());
     notify_changed(true, false);
     const Result<void> saved = co_await save();
     HOLDFAST_CO_TRY(saved);

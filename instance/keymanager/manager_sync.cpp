@@ -260,6 +260,7 @@ std::vector<PublicKey> Manager::merge_keys(const SyncMessage& update, bool with_
     signing::LoadedKeys added;
     std::vector<PublicKey> removed_keys;
     std::vector<PublicKey> merged;
+    bool has_remote_keys = false;
     ChangeLog log{"the instance " + update.from};
     for (const auto& [key, row] : update.keys) {
         if (update.opened.contains(key) != with_keystore) continue;
@@ -270,6 +271,7 @@ std::vector<PublicKey> Manager::merge_keys(const SyncMessage& update, bool with_
         if (!key_registry_.merge(key, row, update.from) && !is_repaired) continue;
         log.add_state(key, before ? &*before : nullptr, row.state);
         merged.push_back(key);
+        has_remote_keys = has_remote_keys || row.remote || (before && before->remote);
         if (with_keystore) {
             added.vault.add(update.opened.at(key).secret.view());
             added.keys.push_back(key);
@@ -280,7 +282,7 @@ std::vector<PublicKey> Manager::merge_keys(const SyncMessage& update, bool with_
     if (merged.empty()) return merged;
     if (!removed_keys.empty()) hooks_.remove(removed_keys);
     if (!added.keys.empty()) hooks_.add(added);
-    hooks_.use_remote(remote_keys());
+    if (has_remote_keys) hooks_.use_remote(remote_keys());
     log.write();
     log_info("Synchronised keys from {}: {} added, {} removed", update.from, merged.size() - removed_keys.size(),
              removed_keys.size());
@@ -355,10 +357,10 @@ bool Manager::merge_without_files(const SyncMessage& update, bool synchronized) 
     if (!affects_all && chosen.empty() && keys.empty()) return false;
     unsaved_ = true;
     if (affects_all) {
-        notify_changed(!keys.empty(), true);
-        return true;
+        notify_changed(false, true);
+    } else if (!chosen.empty()) {
+        notify_settings_changed(chosen);
     }
-    if (!chosen.empty()) notify_settings_changed(chosen);
     if (!keys.empty()) notify_keys_changed(keys);
     return true;
 }

@@ -19,7 +19,7 @@ namespace {
 
 constexpr Duration kPageTimeout = std::chrono::seconds{5};
 constexpr Duration kComparisonPause = std::chrono::seconds{1};
-constexpr std::size_t kPagesMax = 1'000;
+constexpr std::size_t kPagesMax = 2'500;
 
 std::string fee_recipient_text(const duties::ProposerChoice& settings) {
     return settings.fee_recipient ? to_hex(*settings.fee_recipient) : "no address";
@@ -172,12 +172,16 @@ Task<Result<DifferenceExamples>> RegistryComparison::find_examples() const {
 Task<void> RegistryComparison::run(const healthcheck::Configuration& ours, const Peer& peer,
                                    std::function<void(DifferenceExamples)> on_examples) const {
     std::array<std::array<std::string, 4>, 2> explained;
+    std::array<std::array<std::string, 4>, 2> previous;
     for (;;) {
         co_await sleep_until(clock, next_aligned_tick(clock.steady(), kComparisonPause));
         const std::optional<healthcheck::HealthDocument>& primary = peer.document().health;
         if (!primary || primary->configuration.keys.empty()) continue;
         const std::array<std::array<std::string, 4>, 2> digests{setting_digests(ours), setting_digests(primary->configuration)};
-        if (digests == explained) continue;
+        const bool is_steady = std::exchange(previous, digests) == digests;
+        // While changes are still arriving, reading all pages would only explain a difference that is about to end.
+        const bool is_changing = !is_steady && ours.key_count > kValidatorsPerPage && digests[0] != digests[1];
+        if (digests == explained || is_changing) continue;
         Result<DifferenceExamples> examples = DifferenceExamples{};
         if (digests[0] != digests[1]) examples = co_await find_examples();
         if (examples || examples.error().code == ErrorCode::kNotFound) explained = digests;

@@ -16,7 +16,7 @@
 
 namespace holdfast::instance {
 
-inline constexpr std::size_t kValidatorsPerPage = 250;
+inline constexpr std::size_t kValidatorsPerPage = 100;
 
 // As healthcheck::Configuration::examples.
 using DifferenceExamples = std::map<std::string, std::string>;
