@@ -129,6 +129,8 @@ class ManyKeys(PairBenchmark):
 class Fleet(key_moves_test.CustomersMove):
     leaving, staying, arriving = range(100), range(100, 2000), range(2000, 2500)
     validators = arriving.stop
+    slot_ms = 12000
+    sim_options = ("--others", 6000)  # so that the chain finalizes during the outage, and the second signer can begin
 
 
 if __name__ == "__main__":

@@ -22,6 +22,8 @@ class KeyLifeTest(KeyedPairTest):
     """A pair that lacks validator 7. A subclass says how its source adds, loses and regains that key."""
 
     validators = 8
+    slot_ms = 4000
+    sim_options = ("--others", 32)
     at = "primary"  # is on duty, and gets the operator's requests
     endpoint = "remotekeys"
     options: tuple[str, ...] = ()

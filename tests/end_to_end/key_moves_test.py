@@ -11,6 +11,7 @@ class CustomersMove(KeyedPairTest):
     """Three customers have their keys at one remote signer. bench/key_changes.py runs this with 2,000 keys."""
 
     writes_keys = False
+    slot_ms = 4000
     leaving, staying, arriving = range(4), range(4, 40), range(40, 50)
     validators = arriving.stop
 
@@ -66,7 +67,9 @@ class CustomersMove(KeyedPairTest):
         self.signer.kill()
         self.state_after(3)
         self.start_other_client(self.staying[:1], "second")
-        self.state_after(3)
+        attested, problems = self.state_after(3)
+        self.assertIn(self.staying[0], attested)
+        self.assertIn("halted", problems)
         self.signer.restart()
         attested, problems = self.state_after(4)
         self.assertEqual(attested, {*self.leaving, self.staying[0]})
