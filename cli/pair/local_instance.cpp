@@ -133,6 +133,10 @@ Result<std::set<PublicKey>> LocalInstance::enabled_keys() const {
 std::string LocalInstance::unconfirmed(const Json::Value& response) const {
     const Json::Value& partners = holdfast::part(response, "confirmed");
     const std::string expected = option_text(options, "expect-secondary");
+    if (expected != "no" && bool_in(response, "awaits_pairing")) {
+        return "the instances are not paired, so the other one would use its previous keys and settings after a takeover. Run "
+               "`holdfast keys pair` on each machine, and the command that it prints on the other";
+    }
     const bool none_confirmed =
         std::none_of(partners.begin(), partners.end(), [](const Json::Value& one) { return one == true; });
     const bool in_pair = part == "secondary" || expected == "yes" || (expected != "no" && !partners.empty());

@@ -344,6 +344,7 @@ Task<net::Reply> LocalApi::answer(net::ServerRequest request) {
             for (const auto& partner : partners) text.member(partner.first, partner.second);
         });
         text.member("at_protectors", report.value().fits_protectors && pending_.is_at_protectors(change));
+        text.member("awaits_pairing", pending_.awaits_pairing());
         signing::KeySettings options = manager_.dependencies().options;
         options.builder_config.reset();  // its URLs may hold secrets
         text.object("options", [&] { write_settings(text, options); });

@@ -37,6 +37,11 @@ bool PendingChanges::is_paired() const {
     return key_sync_.pairing_key() && manager_.has_partner() && !manager_.key_registry().pairing().keys.empty();
 }
 
+bool PendingChanges::awaits_pairing() const {
+    const KeyRegistry& registry = manager_.key_registry();
+    return registry.partners().empty() && (!registry.pairing().keys.empty() || !key_sync_.refusal().empty());
+}
+
 bool PendingChanges::has_quorum_read() const {
     return std::cmp_greater_equal(std::ranges::count_if(protectors_, &Protector::was_read), quorum_);
 }
@@ -59,7 +64,8 @@ Task<bool> PendingChanges::deliver() {
     const SteadyTime deadline = clock_.steady() + manager_.dependencies().confirmation_timeout;
     const auto was_sent = [this, change](const Protector& one) { return !outgoing_ || one.sent_upto >= change; };
     for (bool in_time = true;;) {
-        if (!manager_.has_partner() || manager_.is_confirmed(change) || is_at_protectors(change)) co_return true;
+        if (!manager_.has_partner()) co_return !awaits_pairing();
+        if (manager_.is_confirmed(change) || is_at_protectors(change)) co_return true;
         const bool has_failed = built_upto_ >= change && std::ranges::all_of(protectors_, was_sent);
         if (!in_time || (has_failed && !manager_.expects_partner())) co_return false;
         in_time = co_await changed_.wait_until(clock_, deadline);

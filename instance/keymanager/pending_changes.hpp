@@ -27,6 +27,8 @@ public:
     // Whether a quorum holds every change up to this number that the other instance lacks.
     [[nodiscard]] bool is_at_protectors(std::uint64_t change) const;
 
+    // Another instance has made contact, but the two have not approved each other, so no change reaches it.
+    [[nodiscard]] bool awaits_pairing() const;
     // The other instance has announced changes that have not arrived here.
     [[nodiscard]] bool lacks_announced_changes() const;
     // Names a protector whose message does not open; otherwise empty.
