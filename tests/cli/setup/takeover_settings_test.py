@@ -8,8 +8,9 @@ import shutil
 import signal
 
 from harness import clock, http_json
+from harness.cluster import fee_recipient_of
 from harness.processes import free_port, program, wait_until
-from installed_pair import BOTH, NEW, POOL, PairTest
+from installed_pair import BOTH, HOSTS, NEW, POOL, PairTest
 from machine import FEE_RECIPIENT, LONG
 
 BY_API, BY_FILE = "0x" + "44" * 20, "0x" + "55" * 20
@@ -82,6 +83,26 @@ class TakeoverTest(PairTest):
         self.lose_primary_and_boot_secondary()
         self.assertEqual(self.addresses("secondary"), [NEW, BY_API, BY_FILE, None])
         self.assertEqual(self.attested(self.next_epoch() + 4), {0, 1, 2})
+        paid = {}
+        while len(paid) < 3:
+            self.chain.time.wait_slot(self.next_slot(), 0.6)
+            block = http_json.get(self.chain.nodes[2] + "/eth/v2/beacon/blocks/head")["data"]["message"]
+            paid[int(block["proposer_index"])] = fee_recipient_of(block["body"])
+        self.assertEqual(paid, {0: NEW, 1: BY_API, 2: BY_FILE})
+
+    def test_a_file_with_urls_waits_without_them(self) -> None:
+        builders = f'[[builders]]\nurl = "http://{self.api}"\n'
+        self.follow(POOL, builders)
+        self.restart("primary")
+        self.wait_for_address("secondary", POOL)
+        clock.sleep(60)
+        self.machines["secondary"].end(signal.SIGKILL)
+        self.follow(BY_FILE, f'[keys."{self.all_keys[3]}"]\nenabled = false\n{builders}')
+        self.wait_for_address("primary", BY_FILE)
+        self.lose_primary_and_boot_secondary()
+        clock.sleep(30)
+        self.assertEqual(self.addresses("secondary"), [FEE_RECIPIENT, FEE_RECIPIENT, BY_FILE, None])
+        self.assertNotIn("changes_missing", {one["code"] for one in self.get("secondary", "/status")["problems"]})
 
     def test_an_old_or_damaged_message_undoes_nothing(self) -> None:
         self.restart("primary")
@@ -129,7 +150,7 @@ class TakeoverTest(PairTest):
 
     def test_setups_copy_is_dropped_until_it_is_edited(self) -> None:
         copy = pathlib.Path(self.machines["secondary"].settings("files/proposer-settings-1.toml"))
-        copy.parent.mkdir()
+        copy.parent.mkdir(exist_ok=True)
         shutil.copy2(self.file, copy)
         self.machines["secondary"].set_option("secondary", "proposer-settings", str(copy))
         self.restart(*BOTH)
@@ -148,3 +169,30 @@ class TakeoverTest(PairTest):
         clock.sleep(60)
         self.assertEqual(self.addresses("secondary")[2], NEW)
         self.assertIn("configuration", self.failing("secondary"))
+
+
+class PoolPairTest(PairTest):
+    """`setup pair` with the key folder of Rocket Pool's Smartnode."""
+
+    validators = 2
+
+    def test_the_machine_that_has_the_file_follows_it_for_both(self) -> None:
+        folder = pathlib.Path(self.run_.path("smartnode"))
+        shutil.copytree(self.keystores, folder / "teku" / "keys")
+        file = folder / "rp-fee-recipient.txt"
+        file.write_text(POOL, encoding="ascii")
+        self.keystores = str(folder)
+        self.machines = {name: self.make_machine(name) for name in HOSTS}
+        self.holdfast(*self.pair_words("--fee-recipient", FEE_RECIPIENT))
+        # The machines share a file system, so the file exists only once the primary is installed.
+        shutil.rmtree(folder)
+        self.machines["witness"].holdfast(*self.install_words("witness"))
+        self.assertIn("is not on this machine", self.machines["primary"].holdfast(*self.install_words("primary")))
+        self.assertEqual(set(self.recipients("primary").values()), {POOL})
+        folder.mkdir()
+        file.write_text(POOL, encoding="ascii")
+        self.assertIn(f"follows {file}", self.machines["secondary"].holdfast(*self.install_words("secondary")))
+        file.write_text(NEW, encoding="ascii")
+        for name in BOTH:
+            wait_until(lambda name=name: set(self.recipients(name).values()) == {NEW}, 60, f"the new address at the {name}")
+            self.assertEqual(list(pathlib.Path(self.machines[name].settings("files")).glob("fee-*")), [])
