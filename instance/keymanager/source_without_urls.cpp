@@ -3,6 +3,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -11,6 +12,7 @@
 #include "shared/duties/registry/received_source.hpp"
 #include "shared/duties/registry/registry_json.hpp"
 #include "shared/ethereum/hash.hpp"
+#include "shared/net/url.hpp"
 #include "shared/signing/builder_settings_json.hpp"
 #include "shared/signing/key_storage.hpp"
 #include "shared/signing/proposer_config.hpp"
@@ -20,6 +22,17 @@ namespace holdfast::keymanager {
 namespace {
 
 using SourceBuilders = std::vector<signing::ExternalBuilder>;
+
+// Also in a comment or an unused field. JSON may escape the slashes.
+bool contains_url(std::string_view text) {
+    constexpr std::size_t kSchemeSize = 10;
+    for (std::size_t at = text.find_first_of("hH"); at != std::string_view::npos; at = text.find_first_of("hH", at + 1)) {
+        std::string start{text.substr(at, kSchemeSize)};
+        std::erase(start, '\\');
+        if (net::Url{start}.is_http_or_https()) return true;
+    }
+    return false;
+}
 
 // The lists of a file that are not empty. An empty list holds no URL, and turns builders off.
 struct BuilderLists {
@@ -124,8 +137,7 @@ Result<PendingSource> remove_urls(const SourceRow& row) {
     if (row.option != kProposerSettingsSource || row.state != SourceRow::State::kFollowed) return source;
     HOLDFAST_TRY(duties::ProposerFile file, duties::parse_received(row));
     const BuilderLists lists = take_builder_lists(file);
-    // Also in a comment or an unused field. JSON may escape the slashes.
-    if (lists.empty() && !row.text->contains("://") && !row.text->contains(R"(:\/)")) return source;
+    if (lists.empty() && !contains_url(*row.text)) return source;
     if (!lists.empty()) source.builders_digest = lists.digest();
     if (!replace_source_text(file, source.row)) return failure(ErrorCode::kInvalidArgument, "the source is too large");
     --source.row.stamp.number;
