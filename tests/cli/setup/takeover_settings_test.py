@@ -12,6 +12,7 @@ from harness.cluster import fee_recipient_of
 from harness.processes import free_port, program, wait_until
 from installed_pair import BOTH, HOSTS, NEW, POOL, PairTest
 from machine import FEE_RECIPIENT, LONG
+from other_clients_test import enable
 
 BY_API, BY_FILE = "0x" + "44" * 20, "0x" + "55" * 20
 
@@ -185,13 +186,17 @@ class PoolPairTest(PairTest):
         self.machines = {name: self.make_machine(name) for name in HOSTS}
         self.holdfast(*self.pair_words("--fee-recipient", FEE_RECIPIENT))
         # The machines share a file system, so the file exists only once the primary is installed.
-        shutil.rmtree(folder)
+        away = folder.rename(folder.with_name("away"))
         self.machines["witness"].holdfast(*self.install_words("witness"))
         self.assertIn("is not on this machine", self.machines["primary"].holdfast(*self.install_words("primary")))
         self.assertEqual(set(self.recipients("primary").values()), {POOL})
-        folder.mkdir()
-        file.write_text(POOL, encoding="ascii")
-        self.assertIn(f"follows {file}", self.machines["secondary"].holdfast(*self.install_words("secondary")))
+        away.rename(folder)
+        # What the installer has stored for the file is no sign of an earlier start.
+        unit = enable(self.machines["secondary"], "validator")
+        for expected in (f"follows {file}", "refusing to use these keys"):
+            self.assertIn(expected, self.machines["secondary"].holdfast(*self.install_words("secondary"), code=1))
+        unit.unlink()
+        self.machines["secondary"].holdfast(*self.install_words("secondary"))
         file.write_text(NEW, encoding="ascii")
         for name in BOTH:
             wait_until(lambda name=name: set(self.recipients(name).values()) == {NEW}, 60, f"the new address at the {name}")
