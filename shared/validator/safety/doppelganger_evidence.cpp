@@ -171,6 +171,7 @@ Task<bool> DoppelgangerWatch::review(SteadyTime deadline) {
         if (!rule_.allows(key)) recent.keys.emplace(key, *recorded);
     }
     absences_noted_in_ = current_slot();
+    has_new_absences_ = !absent_.empty();
     absences_noted_.notify_all();
     note_absence(records.value(), after_gap.expired);
     if (!recent.keys.empty()) seek_since_last_signature(records.value(), recent);

@@ -70,29 +70,33 @@ std::vector<AbsentValidator> DoppelgangerWatch::absences_to_check(const Baseline
 Task<void> DoppelgangerWatch::look_back(const BaselineStore& baselines) {
     if (!options_.enabled) co_return;
     for (;;) {
-        while (absent_.empty()) co_await absences_noted_.wait();
+        while (!std::exchange(has_new_absences_, false)) co_await absences_noted_.wait();
         const bool is_current = absences_noted_in_ && nodes_.spec().epoch_of(*absences_noted_in_) == current_epoch();
-        if (is_current && baselines.loaded() && follows_chain(current_slot())) co_await look_back_once(baselines);
+        bool done = false;
+        if (is_current && baselines.loaded() && follows_chain(current_slot())) done = co_await look_back_once(baselines);
+        if (done || absent_.empty()) continue;
+        has_new_absences_ = true;
         co_await sleep_for(clock_, nodes_.spec().slot_duration());
     }
 }
 
-Task<void> DoppelgangerWatch::look_back_once(const BaselineStore& baselines) {
+// False if it must be retried.
+Task<bool> DoppelgangerWatch::look_back_once(const BaselineStore& baselines) {
     const Slot begun = current_slot();
     const Epoch epoch = nodes_.spec().epoch_of(begun);
     const std::vector<AbsentValidator> absences = absences_to_check(baselines, epoch);
-    if (absences.empty()) co_return;
+    if (absences.empty()) co_return true;
     LookBackCollector collector{clock_, nodes_, options_.call_timeout, absences, begun};
     const Result<LookBackResult> result = co_await collector.run();
     if (!result) {
         log_debug("Doppelganger detection: cannot look back yet: {}", result.error().message);
-        co_return;
+        co_return false;
     }
     if (!result.value().signs.empty()) {
         co_await sleep_for(clock_, nodes_.spec().slot_duration() * kSlotsBeforeLookBackHalts);
         // The other instance may have signed meanwhile, or the operator may have imported the other client's records.
         const Result<SignatureRecords> records = co_await read_records();
-        if (!records) co_return;
+        if (!records) co_return false;
         halt_for_signs(absences, result.value().signs, records.value());
     }
     for (const AbsentValidator& absence : absences) {
@@ -105,6 +109,7 @@ Task<void> DoppelgangerWatch::look_back_once(const BaselineStore& baselines) {
     log_info("Doppelganger detection: looked back for {}, {} with a balance from that time, {} rewards: {} of another client",
              count_text(absences.size(), "key"), std::ranges::count_if(absences, &AbsentValidator::is_comparable),
              result.value().has_rewards ? "and with" : "but without", count_text(result.value().signs.size(), "sign"));
+    co_return true;
 }
 
 void DoppelgangerWatch::halt_for_signs(const std::vector<AbsentValidator>& absences,

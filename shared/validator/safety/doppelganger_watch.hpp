@@ -171,6 +171,7 @@ private:
     };
     std::map<PublicKey, AbsentKey> absent_;
     std::optional<Slot> absences_noted_in_;
+    bool has_new_absences_{false};
     Notifier absences_noted_;
 
     [[nodiscard]] std::uint64_t quick_check_epochs() const;
@@ -219,7 +220,7 @@ private:
     void note_absent_key(const SignatureRecords& records, const PublicKey& key, std::optional<Epoch> recorded, Epoch now);
     [[nodiscard]] bool awaits_look_back(const PublicKey& key, Epoch epoch) const;
     [[nodiscard]] std::vector<AbsentValidator> absences_to_check(const BaselineStore& baselines, Epoch now);
-    Task<void> look_back_once(const BaselineStore& baselines);
+    Task<bool> look_back_once(const BaselineStore& baselines);
     void halt_for_signs(const std::vector<AbsentValidator>& absences, const std::map<PublicKey, std::string>& signs,
                         const SignatureRecords& records);
 
