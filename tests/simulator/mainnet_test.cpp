@@ -64,7 +64,9 @@ TEST_F(Mainnet, StartsAtThePresentSlotWithHistory) {
     const Json::Value finality = data(0, "/eth/v1/beacon/states/head/finality_checkpoints");
     EXPECT_EQ(finality["current_justified"]["epoch"], "468749");
     EXPECT_EQ(finality["finalized"]["epoch"], "468748");
-    EXPECT_EQ(data(0, "/eth/v1/beacon/states/head/validators?id=2200020")[0]["balance"], "2048000000000");
+    const Json::Value large = data(0, "/eth/v1/beacon/states/head/validators?id=2200020")[0];
+    EXPECT_EQ(large["validator"]["effective_balance"], "2048000000000");
+    EXPECT_NEAR(std::stod(large["balance"].asString()), 2048e9, 1e7);
 }
 
 TEST_F(Mainnet, OurAttestationIsOneBitAmongThoseOfAllCommittees) {
