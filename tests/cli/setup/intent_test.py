@@ -2,6 +2,7 @@
 agrees with what the operator asked for, or the operator is told; and no key is lost. Method: drawn sequences on an installed pair
 in virtual time, judged by intent.py and the simulated chain. HOLDFAST_TEST_SEED selects the sequence."""
 import itertools
+import json
 import os
 import random
 import signal
@@ -116,7 +117,8 @@ class DrawnOperations(PairTest):
 
     def suspended(self):
         """The keys that an instance lists as not signing, with a reason."""
-        return {key for name in BOTH for key, listed in self.enabled(name).items() if listed["suspended"]}
+        rows = [row for name in BOTH for row in json.loads(self.instance(name, "validators", "--json"))["validators"]]
+        return {row["pubkey"] for row in rows if row["suspended"]}
 
     def judge_slot(self):
         """Returns the keys that attested."""
