@@ -77,12 +77,17 @@ Task<void> BaselineStore::load() {
 std::optional<BaselineStore::Duties> BaselineStore::duties_around(Epoch epoch, const Sources& sources) {
     const auto is_known = [&](Epoch of) { return sources.proposers.knows(of) && sources.sync_members.complete(of); };
     if (!is_known(epoch)) return std::nullopt;
+    const ethereum::ChainSpec spec = nodes_.spec();
     Duties duties{is_known(epoch + 1) ? epoch + 1 : epoch};
     const Epoch first = epoch - std::min<std::uint64_t>(epoch.value, 1);
     proposers_.erase(proposers_.begin(), proposers_.lower_bound(first));
     for (Epoch of = first; of <= duties.until; ++of) {
         if (sources.proposers.knows(of)) proposers_[of] = sources.proposers.all(of).duties;
-        for (const beacon::ProposerDuty& duty : proposers_[of]) ++duties.proposals[duty.validator_index.value];
+        for (const beacon::ProposerDuty& duty : proposers_[of]) {
+            // See on_lookup(): the balances include all earlier blocks.
+            const bool unpaid = duty.slot + spec.slots_per_epoch() / 2 > spec.first_slot(epoch);
+            if (unpaid) ++duties.proposals[duty.validator_index.value];
+        }
         for (const beacon::SyncDuty& member : sources.sync_members.at(of)) {
             std::uint32_t& seats = duties.sync_seats[member.validator_index.value];
             seats = std::max(seats, static_cast<std::uint32_t>(member.positions.size()));
