@@ -91,7 +91,8 @@ class IdleKeys(AbsenceTest):
 
     validators = 8
     proposals_of_ours = 4
-    sim_options = ("--others", 32768, "--sync-seats", 1)
+    sim_options = ("--others", 16384, "--sync-seats", 1)
+    epochs_without_secondary = 6  # any number above two outdates its baselines
 
     def balances(self) -> list[int]:
         return [int(one["balance"]) for one in http_json.get(self.chain.nodes[0] + "/eth/v1/beacon/states/head/validators")["data"]]
@@ -99,7 +100,7 @@ class IdleKeys(AbsenceTest):
     def test_they_resume_after_a_day_whatever_they_earned_before_it(self) -> None:
         self.install()
         self.machines["secondary"].end(signal.SIGKILL)
-        epoch = self.wait_epochs(6)
+        epoch = self.wait_epochs(self.epochs_without_secondary)
         before = self.balances()
         for validator, applied in ((1, epoch + 2), (2, epoch + 100)):
             http_json.post(self.chain.admin + "/validator", {"top_up": validator, "gwei": 10**9, "epoch": applied})
@@ -153,8 +154,8 @@ class OtherClient(AbsenceTest):
             os.remove(file)
         self.assertEqual(self.attested(self.boot_after(2, ("secondary",)) + 3, 1), [1])
         self.assertIn("4 keys, 0 with a balance from that time, and with rewards: 3 signs", self.looked_back("secondary"))
-        self.assertRegex(self.cluster_command("secondary", "halts"), r"validator [012] earned an attestation reward in epoch")
-        self.cluster_command("secondary", "lift", "--all")
+        self.assertRegex(self.cluster_command("secondary", "halts", code=3), r"validator [012] earned an attestation reward in epoch")
+        self.cluster_command("secondary", "lift", "--all", code=3)
         # The primary returns with its baselines from before the absence.
         self.assertEqual(self.attested(self.cut_power(0) + 3, 1), [4])
 

@@ -1,6 +1,9 @@
 // DoppelgangerWatch in virtual time, with fake nodes and a fake quorum.
 #pragma once
 
+#include "shared/duties/proposal/duty_outlook.hpp"
+#include "shared/duties/sync_committee/sync_members.hpp"
+#include "shared/validator/safety/baseline_store.hpp"
 #include "shared/validator/safety/doppelganger_watch.hpp"
 #include "tests/shared/validator/chain_blocks.hpp"
 #include "tests/shared/validator/safety_fixture.hpp"
@@ -15,6 +18,13 @@ protected:
     duties::DutyBook duties{8};
     std::size_t changes{0};
     bool begun{false};
+    // The look-back has no balances to compare.
+    const duties::Gate gate{};
+    testing::FakeDoor door{keys()};
+    const ValidatorSet validators{keys()};
+    const duties::SyncMembers sync_members{0, 0};
+    std::unique_ptr<duties::DutyOutlook> proposers;
+    std::unique_ptr<BaselineStore> baselines;
 
     void begin(DoppelgangerOptions options = {}) {
         options.records = &quorum;
@@ -32,6 +42,16 @@ protected:
         group.spawn("watch", watch->run());
         group.spawn("blocks", blocks->run());
         group.spawn("monitor", watch->monitor(duties));
+        begin_look_back();
+    }
+    void begin_look_back() {
+        const duties::DutyParts parts{io.get_executor(), clock, *nodes, slots, gate, door, quorum, {}};
+        proposers = std::make_unique<duties::DutyOutlook>(
+            parts, [this]() -> const DoppelgangerWatch::Validators& { return active; }, duties::DutyOutlookOptions{});
+        baselines = std::make_unique<BaselineStore>(parts, StateDirectory{});
+        BaselineStore::Sources sources{validators, *proposers, sync_members, {}};
+        group.spawn("baselines", baselines->run(std::move(sources)));
+        group.spawn("look-back", watch->look_back(*baselines));
     }
     void restart() {
         stop_tasks();
