@@ -9,6 +9,7 @@
 #include "cli/keys/keys_commands.hpp"
 #include "cli/keys/keystore_search.hpp"
 #include "cli/pair/local_instance.hpp"
+#include "cli/pair/validator_listing.hpp"
 #include "cli/setup/check/other_clients.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
@@ -191,6 +192,18 @@ bool warn_of_disabled_keys(const LocalInstance& instance, std::vector<PublicKey>
     return true;
 }
 
+// Those that the instance expects but cannot load, as with a damaged keystore. None if it does not list its validators yet.
+std::set<std::string> missing_keys(const LocalInstance& instance) {
+    InstanceClient client{instance.address};
+    const Result<ValidatorListing> listing = fetch_validators(client, "&queues=skip&status=not_signing");
+    std::set<std::string> keys;
+    if (!listing) return keys;
+    for (const Json::Value& one : listing.value().validators) {
+        if (text_in(one, "suspended") == "key_missing") keys.insert(text_in(one, "pubkey"));
+    }
+    return keys;
+}
+
 // Returns the exit code, or the reason for exit code 1.
 Result<int> add_keys(const AddOptions& options, const LocalInstance& instance) {
     HOLDFAST_TRY(const Installation installed, installation_of(instance));
@@ -201,8 +214,9 @@ Result<int> add_keys(const AddOptions& options, const LocalInstance& instance) {
     const std::string missing_history = missing_history_message(folder.value());
     // The keys that the instance already has need no password.
     std::set<PublicKey> present;
+    const std::set<std::string> missing = missing_keys(instance);
     std::erase_if(folder.value().keys, [&](const signing::FoundKey& key) {
-        if (!key.named || !enabled.contains(*key.named)) return false;
+        if (!key.named || !enabled.contains(*key.named) || missing.contains(to_hex(*key.named))) return false;
         present.insert(*key.named);
         return true;
     });

@@ -96,6 +96,18 @@ class Keys(SmallPair):
         exported = json.loads(pathlib.Path(self.run_.path("after.json")).read_text())["data"]
         self.assertEqual([block["slot"] for one in exported if one["pubkey"] == keys[0] for block in one["signed_blocks"]], [slot])
 
+    def test_adding_a_key_again_replaces_its_damaged_keystore(self) -> None:
+        key, source = self.pubkeys()[0], self.set_aside(0)
+        self.install()
+        self.keys("primary", "add", "--from", source, "--new-validators")
+        for name in BOTH:
+            self.machines[name].stop(name)
+            next(pathlib.Path(self.machines[name].path("var/lib/holdfast")).rglob(key + ".txt")).write_text("not the password")
+        self.restart(*BOTH)
+        wait_until(lambda: "key_missing" in self.instance("primary", "validators", "--json"), LONG, "the missing key")
+        self.assertIn("Added 1 key", self.keys("primary", "add", "--from", source, "--new-validators"))
+        self.assertIn(0, self.attested(self.next_epoch() + 4))
+
 
 class Settings(SmallPair):
     def test_an_edit_counts_from_when_it_was_made(self):
