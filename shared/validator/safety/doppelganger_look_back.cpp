@@ -97,7 +97,12 @@ Task<bool> DoppelgangerWatch::look_back_once(const BaselineStore& baselines) {
         // The other instance may have signed meanwhile, or the operator may have imported the other client's records.
         const Result<SignatureRecords> records = co_await read_records();
         if (!records) co_return false;
-        halt_for_signs(absences, result.value().signs, records.value());
+        // Keys usually move together, and a sweep or a last block of ours can hide the sign of one.
+        std::vector<AbsentValidator> suspects = absences;
+        std::erase_if(suspects, [&result = result.value()](const AbsentValidator& absence) {
+            return !result.signs.contains(absence.key) && result.idle.contains(absence.key);
+        });
+        halt_for_signs(suspects, result.value().signs, records.value());
     }
     for (const AbsentValidator& absence : absences) {
         const auto absent = absent_.find(absence.key);
@@ -118,15 +123,17 @@ void DoppelgangerWatch::halt_for_signs(const std::vector<AbsentValidator>& absen
     std::vector<PublicKey> keys;
     std::string seed = "absence";
     for (const AbsentValidator& absence : absences) {
-        if (!signs.contains(absence.key)) continue;
         if (absent_since(absence.key, last_signed(records, absence.key), current_epoch()) != absence.since) continue;
         keys.push_back(absence.key);
         seed += " " + to_string(absence.index) + ":" + to_string(absence.since);
     }
-    if (keys.empty()) return;
-    log_error("Doppelganger detection: halting {}, because another client has used them while this installation was absent",
-              count_text(keys.size(), "key"));
-    halts_.halt_keys(protection::make_halt_id(kReason, seed), kReason, keys, signs.at(keys.front()));
+    const auto has_sign = [&signs](const PublicKey& key) { return signs.contains(key); };
+    const auto first = std::ranges::find_if(keys, has_sign);
+    if (first == keys.end()) return;
+    log_error(
+        "Doppelganger detection: halting {}, because another client has used {} of them while this installation was absent",
+        count_text(keys.size(), "key"), std::ranges::count_if(keys, has_sign));
+    halts_.halt_keys(protection::make_halt_id(kReason, seed), kReason, keys, signs.at(*first));
 }
 
 }  // namespace holdfast::validator

@@ -137,4 +137,22 @@ bool balance_shows_client(const AbsentValidator& absence, const beacon::Validato
     return !is_compounding(validator) || !was_swept_to(kCompoundingBalanceMax);
 }
 
+bool balance_shows_idle(const AbsentValidator& absence, const beacon::Validator& validator, Epoch epoch,
+                        const RewardRules& rules) {
+    if (!absence.baseline || !absence.is_comparable() || epoch <= absence.baseline->epoch) return false;
+    const Baseline& baseline = *absence.baseline;
+    const auto [effective_min, effective_max] = std::minmax(baseline.effective_balance, validator.effective_balance);
+    if (effective_min == Gwei{}) return false;
+    const EpochAmounts amounts = epoch_amounts(absence, as_real(effective_min.value), as_real(effective_max.value), rules);
+    const double epochs = as_real(epoch - baseline.epoch);
+    // Half of the penalties leave room for our own last rewards.
+    const auto has_fallen_from = [&](double start) {
+        const double loss = start - as_real(validator.balance.value);
+        return loss >= epochs * amounts.penalty_min / 2 && loss <= (epochs + kUnpaidEpochs) * amounts.penalty_max;
+    };
+    const double before = as_real(baseline.balance.value);
+    const double sweep_limit = baseline.compounding ? kCompoundingBalanceMax : as_real(kActivationBalance);
+    return has_fallen_from(before) || (before > sweep_limit && has_fallen_from(sweep_limit));
+}
+
 }  // namespace holdfast::validator

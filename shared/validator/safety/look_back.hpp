@@ -67,6 +67,10 @@ struct RewardRules {
 [[nodiscard]] bool balance_shows_client(const AbsentValidator& absence, const beacon::Validator& validator, Epoch epoch,
                                         const RewardRules& rules);
 
+// Whether that balance has fallen as only an idle validator's does. Many balances show neither this nor a client.
+[[nodiscard]] bool balance_shows_idle(const AbsentValidator& absence, const beacon::Validator& validator, Epoch epoch,
+                                      const RewardRules& rules);
+
 // The nodes' responses to one question. As with other evidence, one node suffices unless another one denies it.
 struct SignTally {
     std::size_t shown{0};

@@ -53,6 +53,10 @@ Task<Result<LookBackResult>> LookBackCollector::run() {
             co_await check_rewards(epoch, batch_at(all, first, kRewardsPerRequest));
         }
     }
+    // The other client was running in the sampled epochs, and did not attest with these keys.
+    for (const AbsentValidator& absence : all) {
+        if (absence.penalty && !result_.signs.empty()) result_.idle.insert(absence.key);
+    }
     for (std::size_t first = 0; first < all.size(); first += kBalancesPerRequest) {
         const bool checked = co_await check_balances(batch_at(all, first, kBalancesPerRequest));
         if (!checked) co_return failure(ErrorCode::kUnavailable, "no beacon node reports the validators' balances");
@@ -111,6 +115,7 @@ Task<bool> LookBackCollector::check_balances(std::span<const AbsentValidator> ba
         for (const beacon::Validator& validator : validators.value()) {
             auto& [absence, tally] = open.at(validator.key);
             tally.add(balance_shows_client(*absence, validator, epoch_, rules));
+            if (balance_shows_idle(*absence, validator, epoch_, rules)) result_.idle.insert(validator.key);
         }
     }
     for (const auto& [key, entry] : open) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -14,6 +15,7 @@ namespace holdfast::validator {
 
 struct LookBackResult {
     std::map<PublicKey, std::string> signs{};  // each with a sentence for the operator
+    std::set<PublicKey> idle{};                // shown to be so, which is more than the lack of a sign
     bool has_rewards{false};                   // a node has served some
 };
 

@@ -52,6 +52,21 @@ TEST_F(LookBackTest, AnotherClientShowsAndAnIdleValidatorDoesNot) {
 
 TEST_F(LookBackTest, AnotherClientShowsAfterASweep) { EXPECT_TRUE(shows((32 * kEther) + (100 * kReward), 30 * kDay)); }
 
+TEST_F(LookBackTest, OnlyPenaltiesShowThatAValidatorWasIdle) {
+    const auto shows_idle = [this](std::int64_t balance) {
+        validator.balance = Gwei{static_cast<std::uint64_t>(balance)};
+        return balance_shows_idle(absent, validator, Epoch{1000 + kDay}, {});
+    };
+    EXPECT_TRUE(shows_idle(idle(kDay)));
+    EXPECT_TRUE(shows_idle((32 * kEther) - (200 * kPenalty))) << "swept early";
+    EXPECT_FALSE(shows_idle(attested(kDay - 4, kDay)));
+    EXPECT_FALSE(shows_idle((32 * kEther) + (100 * kReward) - (4 * kPenalty))) << "attested and swept";
+    EXPECT_FALSE(shows_idle((32 * kEther) - (4 * kPenalty))) << "swept late";
+    EXPECT_FALSE(shows_idle(idle(kDay) + kBlock));
+    absent.baseline.reset();
+    EXPECT_FALSE(shows_idle(idle(kDay)));
+}
+
 TEST_F(LookBackTest, OurLastProposalIsNoSign) {
     EXPECT_TRUE(shows(idle(kDay) + kBlock));
     absent.baseline->proposals = 1;
