@@ -150,7 +150,7 @@ class OtherClient(AbsenceTest):
 
     def test_a_moved_key_whose_deposit_hides_its_sign_is_halted_with_the_others(self) -> None:
         other = self.use_keys_elsewhere()
-        http_json.post(self.chain.admin + "/validator", {"top_up": 2, "gwei": 10**9, "epoch": self.next_epoch()})
+        http_json.post(self.chain.admin + "/validator", {"top_up": 2, "gwei": 10**9, "epoch": self.next_epoch() + 1})
         self.boot_after(4)
         self.wait_epochs(2)
         other.start()
