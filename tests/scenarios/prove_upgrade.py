@@ -1,12 +1,14 @@
 """A rolling upgrade of an installed pair while duties continue, with real processes on the simulated chain.
 
 The earlier release installs two machines and a witness with its own `holdfast setup`; each is a folder and a loopback address. It
-adds keys, changes fee recipients, graffiti and beacon nodes, halts a key and pauses failover. The machines are upgraded in the order of
+adds keys, deletes one, changes fee recipients, graffiti and beacon nodes, halts a key and pauses failover. The primary follows a file with
+more fee recipients and a disabled key, and the secondary has setup's copy of it. The machines are upgraded in the order of
 docs/operate/upgrade.md, and then the secondary is rolled back and upgraded again. In both mixed states, each instance is asked for a
 failover and a failback.
 
-The chain must receive every duty, nothing from the halted key and nothing slashable. Every block must have its key's settings.
-Finally the primary is killed: nothing may attest until `holdfast resume`, and the halted key must attest after a lift.
+The chain must receive every duty, nothing from the three stopped keys and nothing slashable. Every block must have its key's settings.
+Both instances must then list all keys as before, and an edit of the file must reach the secondary. Finally the primary is killed:
+nothing may attest until `holdfast resume`, and the halted key must attest after a lift.
 
 The earlier release also gets a notification target and ping URLs, and warns of the halt. Each upgraded instance must
 notify and ping while it is on duty. The warning must get its all-clear after the lift, and not before.
@@ -44,9 +46,9 @@ from cli.setup.machine import FEE_RECIPIENT, Machine
 HOSTS = {"witness": "127.0.0.4", "secondary": "127.0.0.3", "primary": "127.0.0.2"}
 INSTANCES = ("primary", "secondary")
 VALIDATORS = 128
-HALTED = VALIDATORS - 1
-ADDED, WITH_OWN_SETTING = range(42), range(42, 84)
-ADDED_RECIPIENT, OWN_RECIPIENT, NEW_DEFAULT_RECIPIENT = ("0x" + byte * 20 for byte in ("11", "22", "33"))
+DISABLED, DELETED, HALTED = STOPPED = range(VALIDATORS - 3, VALIDATORS)
+ADDED, WITH_OWN_SETTING, IN_FILE = range(32), range(32, 64), range(64, 96)
+ADDED_RECIPIENT, OWN_RECIPIENT, NEW_DEFAULT_RECIPIENT, FILE_RECIPIENT, EDITED_RECIPIENT = ("0x" + digit * 40 for digit in "12345")
 GRAFFITI = "set before the upgrade"
 GENESIS_DELAY_MS = 12000
 QUIET_SLOTS = 3
@@ -84,6 +86,11 @@ def attesters(chain: Chain, slot: int) -> set[int]:
     return {item["validator"] for item in chain.received(slot)["received"]}
 
 
+def recipient_of(validator: int) -> str:
+    groups = ((ADDED, ADDED_RECIPIENT), (WITH_OWN_SETTING, OWN_RECIPIENT), (IN_FILE, FILE_RECIPIENT))
+    return next((recipient for group, recipient in groups if validator in group), NEW_DEFAULT_RECIPIENT)
+
+
 class Judge:
     """Compares the chain with the operator's instructions, from the next slot on. Call turn() every few seconds."""
 
@@ -101,14 +108,14 @@ class Judge:
             self._next += 1
 
     def _check(self, slot: int) -> None:
-        if HALTED in attesters(self._chain, slot):
-            self.problems.append(f"slot {slot}: the halted key attested")
+        for validator in attesters(self._chain, slot).intersection(STOPPED):
+            self.problems.append(f"slot {slot}: the stopped validator {validator} attested")
         block = http_json.get_or_none(f"{self._chain.nodes[-1]}/eth/v2/beacon/blocks/{slot}")
         if not block:
             self.problems.append(f"slot {slot}: no block")
             return
         proposer, body = int(block["data"]["message"]["proposer_index"]), block["data"]["message"]["body"]
-        expected = ADDED_RECIPIENT if proposer in ADDED else OWN_RECIPIENT if proposer in WITH_OWN_SETTING else NEW_DEFAULT_RECIPIENT
+        expected = recipient_of(proposer)
         self.expected_recipients[slot] = expected
         if (paid := fee_recipient_of(body)) != expected:
             self.problems.append(f"slot {slot}: validator {proposer} paid {paid} instead of {expected}")
@@ -116,8 +123,8 @@ class Judge:
             self.problems.append(f"slot {slot}: validator {proposer} used the graffiti {body['graffiti']}")
 
     def all_groups_proposed(self, first: int) -> bool:
-        """Whether the blocks since that slot cover an added key, a key with its own setting, and one with the default."""
-        return len({recipient for slot, recipient in self.expected_recipients.items() if slot >= first}) == 3
+        """Whether the blocks since that slot cover an added key, a key with its own setting, one of the file, and one with the default."""
+        return len({recipient for slot, recipient in self.expected_recipients.items() if slot >= first}) == 4
 
     def close(self) -> dict[str, int]:
         self.turn()
@@ -152,10 +159,11 @@ class Upgrade:
     def __init__(self, run: Run, machines: dict[str, Machine], options: argparse.Namespace) -> None:
         self._run, self._machines, self._options = run, machines, options
         rig = start_rig(run, validators=VALIDATORS, slot_ms=options.slot_ms, block_at=1 / 6, genesis_delay_ms=GENESIS_DELAY_MS,
-                        members=0, nodes=4, proposals_of_ours=1, sim_options=["--score", f"0:{HALTED}", *FINALIZING])
+                        members=0, nodes=4, proposals_of_ours=1, sim_options=["--score", f"0:{STOPPED.start}", *FINALIZING])
         self._chain, self._keystores = rig.chain, pathlib.Path(rig.keystores)
         self._keys = self._chain.public_keys()
         self._added = pathlib.Path(run.path("added"))
+        self._followed = pathlib.Path(run.path("proposers.toml"))
         self._handovers = 0
         self._while_waiting: Callable[[], None] = lambda: None
         with older():
@@ -180,7 +188,7 @@ class Upgrade:
             for problem in judge.problems:
                 self._say("FAILED: " + problem)
         self._while_waiting = lambda: None
-        problems = judge.problems + self._end_pause_and_halt()
+        problems = judge.problems + self._compare_keys() + self._end_pause_and_halt()
         slashable = self._chain.totals([]).slashable
         return {"proof": "upgrade", "holds": not problems and not slashable, "from": earlier, "to": version(),
                 "paused": not self._options.no_pause, "handovers": self._handovers, **figures, "slashable": slashable,
@@ -210,11 +218,12 @@ class Upgrade:
 
     def _configure(self) -> None:
         self._configure_with_commands()
+        self._configure_followed_file()
         self._configure_alarms(self._alarms)
         self._protection("primary", "halt", self._keys[HALTED])
         if not self._options.no_pause:
             self._instance("secondary", "pause")
-        silent = set(range(HALTED))
+        silent = set(range(STOPPED.start))
 
         def all_have_attested() -> bool:
             silent.difference_update(self._attesting())
@@ -224,6 +233,19 @@ class Upgrade:
         self._say("all keys have attested")
         self._wait(lambda: self._alarms.about_halt(all_clear=False), "the warning about the halt")
         self._wait(lambda: self._alarms.monitors["primary"].pings, "the first ping")
+
+    def _write_followed_file(self, recipient: str) -> None:
+        self._followed.write_text("".join(f'[keys."{self._keys[index]}"]\nfee_recipient = "{recipient}"\n' for index in IN_FILE)
+                                  + f'[keys."{self._keys[DISABLED]}"]\nenabled = false\n')
+
+    def _configure_followed_file(self) -> None:
+        """As the earlier release's `setup grow` leaves it. It takes effect at the next restart."""
+        self._write_followed_file(FILE_RECIPIENT)
+        copy = pathlib.Path(self._machines["secondary"].settings("files", "proposer-settings-1.toml"))
+        copy.parent.mkdir(0o700, exist_ok=True)
+        shutil.copy(self._followed, copy)
+        for name, file in (("primary", self._followed), ("secondary", copy)):
+            self._machines[name].set_option(name, "proposer-settings", str(file))
 
     def _configure_alarms(self, alarms: Alarms) -> None:
         for name in reversed(INSTANCES):
@@ -247,6 +269,8 @@ class Upgrade:
             self._finish(self._machines[name].begin("set", "--yes", "--beacon-nodes", self._chain.nodes[node + 2]))
             self._chain.restart(node, 3_600_000)  # an instance that returns to this node misses its duties
         self._holdfast("primary", "keys", "add", "--from", self._added, "--new-validators", "--cluster", primary.settings("cluster.toml"))
+        self._holdfast("primary", "keys", "delete", self._keys[DELETED], "--to", self._run.path("deleted"),
+                       "--keystores", primary.settings("keystores"), "--cluster", primary.settings("cluster.toml"))
 
     def _upgrade(self, judge: Judge) -> None:
         self._wait_slots(QUIET_SLOTS)
@@ -274,6 +298,20 @@ class Upgrade:
         self._watch("secondary", judge)
         self._hand_over("primary", "primary")
         self._wait_slots(QUIET_SLOTS)
+
+    def _enabled(self, name: str) -> dict[int, str]:
+        """The fee recipient of each validator that the instance may sign with."""
+        listed = http_json.get(f"http://127.0.0.1:{self._machines[name].status_port}/v1/validators")["validators"]
+        return {self._keys.index(one["pubkey"]): one["fee_recipient"] for one in listed if one["status"] == "enabled"}
+
+    def _compare_keys(self) -> list[str]:
+        """The halt of the deleted key would hide its return from the chain."""
+        expected = {validator: recipient_of(validator) for validator in (*range(STOPPED.start), HALTED)}
+        problems = [f"the {name} differs in {sorted(differences)[:5]}" for name in INSTANCES
+                    if (differences := self._enabled(name).items() ^ expected.items())]
+        self._write_followed_file(EDITED_RECIPIENT)
+        self._wait(lambda: self._enabled("secondary")[IN_FILE.start] == EDITED_RECIPIENT, "the edit to reach the secondary")
+        return problems
 
     def _end_pause_and_halt(self) -> list[str]:
         problems = []
