@@ -69,10 +69,20 @@ struct InstalledParts {
 
 // These depend on the machine, so the survivor's values may be wrong for the new one.
 std::string describe_not_inherited(const LocalInstance& survivor, const SetupBundle& bundle, bool over_ssh) {
-    constexpr std::array<std::string_view, 13> kWrittenBySetup{
-        "beacon-nodes",  "keystores",         "cluster",           "data-dir",         "primary",
-        "fee-recipient", "control-listen",    "control-socket",    "expect-secondary", "passwords",
-        "password-file", "proposer-settings", "fee-recipient-file"};
+    constexpr std::array<std::string_view, 14> kWrittenBySetup{"first-pairing-secret-file",
+                                                               "beacon-nodes",
+                                                               "keystores",
+                                                               "cluster",
+                                                               "data-dir",
+                                                               "primary",
+                                                               "fee-recipient",
+                                                               "control-listen",
+                                                               "control-socket",
+                                                               "expect-secondary",
+                                                               "passwords",
+                                                               "password-file",
+                                                               "proposer-settings",
+                                                               "fee-recipient-file"};
     std::string text =
         "\nThe new " + bundle.plan.instance + " does NOT inherit these settings of the " + survivor.part + ":\n  beacon-nodes:";
     for (const std::string& url : option_list(survivor.options, "beacon-nodes")) text += " " + net::origin(url);
