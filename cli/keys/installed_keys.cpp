@@ -154,8 +154,14 @@ void add_signer_keys(const OptionValues& options, Installation& installation) {
     if (!options.contains("remote-signer")) return;
     Problems problems;
     const auto named = options.find("remote-signer-keys");
-    const std::set<PublicKey> keys =
-        named == options.end() ? std::set<PublicKey>{} : signing::read_key_list(named->second.items, problems);
+    std::set<PublicKey> keys;
+    const keymanager::SourceRow* received = installation.book->received_source(signing::kKeyListOption);
+    if (received != nullptr && installation.book->has_dropped_copy(signing::kKeyListOption)) {
+        const Result<std::vector<PublicKey>> listed = signing::parse_key_list(*received->text, signing::kKeyListOption);
+        if (listed) keys.insert_range(listed.value());
+    } else if (named != options.end()) {
+        keys = signing::read_key_list(named->second.items, problems);
+    }
     installation.registry.set_remote_keys({keys.begin(), keys.end()});
     if (keys.empty() || !problems.empty()) installation.unknown.emplace_back(kUnlistedSignerKeys);
 }

@@ -10,6 +10,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
+#include "shared/duties/registry/received_source.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/health/problems.hpp"
 #include "shared/net/url.hpp"
@@ -86,6 +87,8 @@ void SettingsFollower::add_sources() {
         if (content == Content::kSettings) sources_.back().option = keymanager::kProposerSettingsSource;
         if (content == Content::kFeeRecipient && location == settings_.fee_recipient_file)
             sources_.back().option = keymanager::kFeeRecipientSource;
+        if (content == Content::kKeys && settings_.remote_signer_keys.size() == 1)
+            sources_.back().option = signing::kKeyListOption;
         if (http_ || !duties::is_url(location)) return;
         net::HttpClientOptions options;
         options.connect_timeout = kFetchConnectTimeout;
@@ -155,15 +158,37 @@ Task<Result<void>> SettingsFollower::apply_key_list(Source& source, Version vers
     auto work = [text = version.text, file = source.location] { return signing::parse_key_list(*text, file); };
     Result<std::vector<PublicKey>> keys = co_await reader_.run(std::move(work));
     if (!keys) co_return with_context("remote-signer-keys", keys.error());
-    if (source.applied) {
-        log_info("Applied the changed list of remote keys from {}: {}, before {}", source.location,
-                 count_text(keys.value().size(), "key"), source.keys.size());
-        log_changed_list(source.location, source.keys, keys.value());
-    }
-    source.keys = std::move(keys).value();
+    share(source, version);
     source.applied = version.digest;
-    key_list_changed_ = true;
+    if (is_dropped(source)) co_return co_await follow_received_list(source);
+    use_key_list(source, std::move(keys).value(), version.digest, source.location);
     co_return success();
+}
+
+Task<Result<void>> SettingsFollower::follow_received_list(Source& source) {
+    if (source.content != Content::kKeys || !is_dropped(source)) co_return success();
+    const keymanager::SourceRow* latest = manager_->key_registry().received_source(source.option);
+    if (latest == nullptr || latest->digest == source.listed) co_return success();
+    const keymanager::SourceRow row = *latest;
+    const std::string name = duties::name_of_received(row);
+    if (row.state == keymanager::SourceRow::State::kTooLarge)
+        co_return failure(ErrorCode::kInvalidArgument, name + " is too large to be passed on: copy it to " + source.location);
+    auto work = [text = row.text, name] { return signing::parse_key_list(*text, name); };
+    Result<std::vector<PublicKey>> keys = co_await reader_.run(std::move(work));
+    if (!keys) co_return keys.error();
+    use_key_list(source, std::move(keys).value(), row.digest, name);
+    co_return success();
+}
+
+void SettingsFollower::use_key_list(Source& source, std::vector<PublicKey> keys, const Root& digest, const std::string& name) {
+    if (source.listed) {
+        log_info("Applied the changed list of remote keys from {}: {}, before {}", name, count_text(keys.size(), "key"),
+                 source.keys.size());
+        log_changed_list(name, source.keys, keys);
+    }
+    source.keys = std::move(keys);
+    source.listed = digest;
+    key_list_changed_ = true;
 }
 
 Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
@@ -224,8 +249,9 @@ void SettingsFollower::share_sources() {
         manager_->follow_source(source.option, &*source.version);
         const bool dropped = is_dropped(source);
         if (std::exchange(source.dropped, dropped) || !dropped) continue;
-        log_info("The other instance follows the original of {}, so this copy is not used; you can remove the option {}",
-                 source.location, source.option);
+        // Without its key list, an instance would use every key of its signers.
+        log_info("The other instance follows the original of {}, so this copy is not used; {} the option {}", source.location,
+                 source.content == Content::kKeys ? "keep" : "you can remove", source.option);
     }
 }
 
@@ -237,6 +263,7 @@ void SettingsFollower::keep_copy(Source& source, const Version& version) {
 }
 
 Task<Result<void>> SettingsFollower::update(Source& source) {
+    const Result<void> received = co_await follow_received_list(source);
     const Result<Version> version = co_await read(source, false);
     if (!version) co_return version.error();
     if (version.value().digest != source.applied) {
@@ -252,7 +279,7 @@ Task<Result<void>> SettingsFollower::update(Source& source) {
     }
     keep_copy(source, version.value());
     if (source.version && !source.version->is_current) share(source, version.value());
-    co_return success();
+    co_return received;
 }
 
 Task<Result<void>> SettingsFollower::load_source(Source& source) {
@@ -311,7 +338,7 @@ Task<void> SettingsFollower::run(std::function<void()> on_change) {
             const Result<void> updated = co_await update(source);
             source.busy_since.reset();
             source.report(updated, clock_.steady());
-            if (source.applied == before) continue;
+            if (source.applied == before && !key_list_changed_) continue;
             on_change();
             if (source.content == Content::kSettings) report_unknown_keys();
             auto read_dates = [settings = settings_, now = clock_.now()] { return date_options(settings, now); };
@@ -349,7 +376,7 @@ std::vector<validator::HealthCheck> SettingsFollower::checks() const {
     std::vector<const SourceState*> followed = other_sources_;
     std::erase_if(followed, [](const SourceState* source) { return source->location.empty(); });
     for (const Source& source : sources_) {
-        if (!is_dropped(source)) followed.push_back(&source);
+        if (!is_dropped(source) || source.content == Content::kKeys) followed.push_back(&source);
     }
     const std::string& of_folder = registry_.folder_problem();
     if (!of_folder.empty()) return {{health::Check::kProposerSettings, false, of_folder}};

@@ -59,7 +59,8 @@ private:
         std::optional<Root> kept{};        // of the copy in the data directory
         bool has_settings{false};          // the content in use
         std::vector<PublicKey> keys{};     // likewise
-        std::string option{};              // one of keymanager::kSharedOptions; empty for other sources
+        std::optional<Root> listed{};      // digest of the list that `keys` come from
+        std::string option{};              // empty unless the source is passed on to the other instance
         std::optional<Version> version{};  // the latest valid one, if it is shared
         bool dropped{false};               // as last logged
     };
@@ -84,6 +85,9 @@ private:
     [[nodiscard]] bool is_dropped(const Source& source) const;
     Task<Result<void>> apply(Source& source, Version version);
     Task<Result<void>> apply_key_list(Source& source, Version version);
+    // Setup's unedited copy of a key list gives way to the other instance's version.
+    Task<Result<void>> follow_received_list(Source& source);
+    void use_key_list(Source& source, std::vector<PublicKey> keys, const Root& digest, const std::string& name);
     void keep_copy(Source& source, const Version& version);
     Task<Result<void>> update(Source& source);
     Task<Result<void>> load_source(Source& source);

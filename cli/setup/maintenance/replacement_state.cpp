@@ -21,6 +21,7 @@
 #include "shared/net/url.hpp"
 #include "shared/signing/keymanager/followed_sources.hpp"
 #include "shared/signing/keymanager/key_files.hpp"
+#include "shared/signing/remote/key_list.hpp"
 
 namespace holdfast::cli {
 
@@ -119,6 +120,13 @@ std::string add_followed_sources(const LocalInstance& survivor, const fs::path& 
     return notes.empty() ? notes : "\n" + notes;
 }
 
+// The survivor's own file is not in use if it has given way to the lost instance's list.
+void replace_outdated_key_list(const keymanager::KeyRegistry& stored, SetupBundle& bundle) {
+    const keymanager::SourceRow* received = stored.received_source(signing::kKeyListOption);
+    if (received == nullptr || !stored.has_dropped_copy(signing::kKeyListOption)) return;
+    bundle.more_files[path_in_settings(option_text(bundle.options, signing::kKeyListOption)).string()] = *received->text;
+}
+
 // Returns the value for the option. `content`: the survivor's, if it had any.
 Result<std::string> follow_source(const Layout& layout, const std::string& instance, const std::string& option,
                                   std::string source, const Result<std::string>& content) {
@@ -182,6 +190,7 @@ Result<std::string> add_replacement_state(const LocalInstance& survivor, SetupBu
     if (const Result<keymanager::PairingKey> key = keymanager::PairingKey::load(store))
         bundle.more_files.emplace(kPackedPartnerKey, key.value().public_key());
     std::string notes = add_followed_sources(survivor, store, packed, bundle);
+    replace_outdated_key_list(stored, bundle);
     bundle.more_files[kPackedRegistry] = packed.render();
     return notes;
 }

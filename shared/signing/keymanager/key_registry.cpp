@@ -9,6 +9,7 @@
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/signing/builder_settings_json.hpp"
+#include "shared/signing/remote/key_list.hpp"
 #include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::keymanager {
@@ -615,7 +616,7 @@ Result<void> KeyRegistry::read_head(const Json::Value& file) {
         if (bool_in(file["absent_options"], name.c_str())) absent_options_.insert(setting);
         if (const std::uint64_t time = number_in(file["edits"], name.c_str())) edits_[setting] = time;
     }
-    for (const char* option : kSharedOptions) {
+    for (const char* option : {kProposerSettingsSource, kFeeRecipientSource, signing::kKeyListOption}) {
         const Json::Value& own = part(file["own_sources"], option);
         if (own.isNull()) continue;
         HOLDFAST_TRY(own_sources_[option], read_own_source(own));

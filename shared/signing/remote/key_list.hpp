@@ -9,6 +9,10 @@
 
 namespace holdfast::signing {
 
+// The option, and the shared source with its file (keymanager/shared_sources.hpp). Unlike the other sources, the other
+// instance's version only replaces an unedited copy that setup has written.
+inline constexpr const char* kKeyListOption = "remote-signer-keys";
+
 // One key per line, or a JSON array. "#" begins a comment.
 [[nodiscard]] Result<std::vector<PublicKey>> read_key_file(const std::string& file);
 // The same for the text of a list of remote keys, which must not be empty. `file` names it in errors.

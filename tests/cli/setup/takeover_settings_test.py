@@ -10,6 +10,7 @@ import signal
 from harness import clock, http_json
 from harness.cluster import fee_recipient_of
 from harness.processes import free_port, program, wait_until
+from harness.remote_signer import RemoteSigner, mock_signer_argv
 from installed_pair import BOTH, HOSTS, NEW, POOL, PairTest
 from machine import FEE_RECIPIENT, LONG
 from other_clients_test import enable
@@ -201,3 +202,37 @@ class PoolPairTest(PairTest):
         for name in BOTH:
             wait_until(lambda name=name: set(self.recipients(name).values()) == {NEW}, 60, f"the new address at the {name}")
             self.assertEqual(list(pathlib.Path(self.machines[name].settings("files")).glob("fee-*")), [])
+
+
+class KeyList(PairTest):
+    """Setup has copied a list with two of the remote signer's four keys to both machines."""
+
+    validators = 4
+    proposals_of_ours = 0
+
+    def pair_words(self, *more: object) -> list[object]:
+        signer = RemoteSigner(self.run_, "signer", mock_signer_argv(self.chain, 0, self.validators))
+        listed = pathlib.Path(self.run_.path("keys.txt"))
+        listed.write_text("\n".join(self.pubkeys()[:2]), encoding="ascii")
+        words: list[object] = super().pair_words(*more, "--remote-signer", signer.url, "--remote-signer-keys", listed)
+        return [word for word in words if word not in ("--keystores", self.keystores)]
+
+    def list_keys(self, *validators: int) -> None:
+        file = pathlib.Path(self.machines["primary"].settings("files", "remote-signer-keys-1.txt"))
+        file.write_text("\n".join(self.pubkeys()[index] for index in validators), encoding="ascii")
+        os.utime(file, (clock.now(),) * 2)
+
+    def test_an_edit_at_the_primary_survives_a_takeover_a_restart_and_a_replacement(self) -> None:
+        self.install()
+        self.list_keys(1, 2, 3)
+        self.assertEqual(self.attested(self.next_epoch() + 4), {1, 2, 3})
+        self.machines["primary"].stop("primary")
+        self.restart("secondary")
+        self.assertEqual(self.attested(self.next_epoch() + 1), {1, 2, 3})
+        self.replace("primary")
+        self.assertEqual(self.attested(self.next_epoch() + 4), {1, 2, 3})
+        self.assertEqual([set(self.enabled(name)) for name in BOTH], [set(self.pubkeys()[1:])] * 2)
+        self.list_keys(0, 1, 2)
+        self.assertEqual(self.attested(self.next_epoch() + 4), {0, 1, 2})
+        self.machines["primary"].stop("primary")
+        self.assertEqual(self.attested(self.next_epoch() + 1), {0, 1, 2})
