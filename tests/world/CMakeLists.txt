@@ -69,6 +69,8 @@ scenario_test(told_hold_without_loss --told --first 172 --count 1)
 scenario_test(told_corrected_clock --told --first 203 --count 1)
 # An outage, lost payloads, a faulty DV peer, and signers that hang.
 scenario_test(counts_scenarios --counts --count 5 --keep-going)
+scenario_test(counts_slow_clock_at_boot --counts --first 170 --count 1)
+scenario_test(counts_misses_beyond_the_table --counts --first 185 --count 1)
 scenario_test(takeover_times --takeovers 2)
 foreach(list pairs branches clusters)
     scenario_test(scripted_${list} --list ${CMAKE_CURRENT_SOURCE_DIR}/scripted/${list}.txt)

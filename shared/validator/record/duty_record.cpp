@@ -225,8 +225,12 @@ std::vector<SlotOutcome> DutyRecord::summaries() const {
 }
 
 std::vector<RunningSlots> DutyRecord::running_slots() const {
+    // A reader takes a running slot without a summary for one without duties.
+    const std::vector<SlotOutcome> listed = summaries();
+    const Slot oldest = listed.size() < kSlotsKept ? Slot{} : listed.back().slot;
     std::vector<RunningSlots> ranges;
     for (const auto& [slot, record] : slots_) {
+        if (slot < oldest) continue;
         if (record.state() != SlotRecord::State::kOnDuty && record.state() != SlotRecord::State::kOffDuty) continue;
         if (ranges.empty() || ranges.back().last + 1 != slot) ranges.push_back({slot, slot});
         ranges.back().last = slot;

@@ -29,6 +29,14 @@ std::vector<ValidatorIndex> suspended_indices(const ValidatorSet& validators) {
     return indices;
 }
 
+// Whether the clock that names this slot is more than an epoch behind every usable beacon node.
+bool is_long_past(Slot slot, const beacon::BeaconNodes& nodes) {
+    const auto is_ahead = [&](const beacon::NodeState& node) {
+        return node.fitness != beacon::Fitness::kFit || node.head_slot > slot + nodes.spec().slots_per_epoch();
+    };
+    return nodes.fit_count() > 0 && std::ranges::all_of(nodes.states(), is_ahead);
+}
+
 // Turns duties into the record's form, without those of other validators.
 class DueBuilder {
 public:
@@ -107,6 +115,8 @@ void DutyRecorder::follow(TaskGroup& background) {
 }
 
 void DutyRecorder::begin_slot(Slot slot) {
+    // Such a slot passed long ago. Its misses have been counted, or precede the installation.
+    if (is_long_past(slot, parts_.nodes)) return;
     record_.begin_slot(slot, sources_.on_duty());
     note_suspensions(slot);
 }
