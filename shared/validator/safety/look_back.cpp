@@ -69,6 +69,40 @@ EpochAmounts epoch_amounts(const AbsentValidator& absence, double effective_min,
             .block_max = network_max * kProposerShare / as_real(rules.slots_per_epoch) * kSlotsPerBlockMax};
 }
 
+enum class Excess : std::uint8_t { kNone, kRewardsOrSweptDeposit, kRewards };
+
+// What the balance has beyond an idle validator's, unless a deposit explains it.
+Excess excess_of(const AbsentValidator& absence, const beacon::Validator& validator, Epoch epoch, const RewardRules& rules) {
+    if (!absence.baseline || !absence.is_comparable() || !validator.attests()) return Excess::kNone;
+    const Baseline& baseline = *absence.baseline;
+    const auto [effective_min, effective_max] = std::minmax(baseline.effective_balance, validator.effective_balance);
+    const Epoch idle_after = std::max({absence.since, baseline.epoch, validator.activates.value_or(Epoch{})});
+    if (effective_min == Gwei{} || epoch <= idle_after + 2) return Excess::kNone;
+    const EpochAmounts amounts = epoch_amounts(absence, as_real(effective_min.value), as_real(effective_max.value), rules);
+    const double before = as_real(baseline.balance.value);
+    const double balance = as_real(validator.balance.value);
+
+    // Withdrawals only lower a balance, so they need not be known.
+    const double own = (kUnpaidEpochs * (amounts.attestation_max + (baseline.sync_seats * amounts.sync_seat_max))) +
+                       (baseline.proposals * amounts.block_max) + as_real(baseline.queued.value);
+    const double gain_max = own - (as_real(epoch - idle_after - 2) * amounts.penalty_min);
+    if (balance <= before + gain_max) return Excess::kNone;
+
+    // Past deposits and consolidations are in states that nodes have pruned, but each adds at least kDepositMin.
+    const double epochs = as_real(epoch - baseline.epoch) + kUnpaidEpochs;
+    const double sync_epochs = std::min(epochs, as_real(rules.sync_period_epochs)) * std::max(1U, baseline.sync_seats);
+    const double loss_max = (epochs * amounts.penalty_max) + (sync_epochs * amounts.sync_seat_max);
+    if (balance >= before + kDepositMin - loss_max) return Excess::kNone;
+
+    // A sweep may have withdrawn most of such a deposit.
+    const auto was_swept_to = [&](double limit) {
+        return balance >= limit - loss_max && balance <= limit + std::max(0.0, gain_max);
+    };
+    const bool may_be_swept = (!baseline.compounding && was_swept_to(as_real(kActivationBalance))) ||
+                              (is_compounding(validator) && was_swept_to(kCompoundingBalanceMax));
+    return may_be_swept ? Excess::kRewardsOrSweptDeposit : Excess::kRewards;
+}
+
 }  // namespace
 
 Baseline next_baseline(const Baseline* previous, const beacon::Validator& validator, Epoch epoch) {
@@ -108,33 +142,12 @@ std::vector<Epoch> epochs_to_sample(Epoch since, Epoch now) {
 
 bool balance_shows_client(const AbsentValidator& absence, const beacon::Validator& validator, Epoch epoch,
                           const RewardRules& rules) {
-    if (!absence.baseline || !absence.is_comparable() || !validator.attests()) return false;
-    const Baseline& baseline = *absence.baseline;
-    const auto [effective_min, effective_max] = std::minmax(baseline.effective_balance, validator.effective_balance);
-    const Epoch idle_after = std::max({absence.since, baseline.epoch, validator.activates.value_or(Epoch{})});
-    if (effective_min == Gwei{} || epoch <= idle_after + 2) return false;
-    const EpochAmounts amounts = epoch_amounts(absence, as_real(effective_min.value), as_real(effective_max.value), rules);
-    const double before = as_real(baseline.balance.value);
-    const double balance = as_real(validator.balance.value);
+    return excess_of(absence, validator, epoch, rules) == Excess::kRewards;
+}
 
-    // Withdrawals only lower a balance, so they need not be known.
-    const double own = (kUnpaidEpochs * (amounts.attestation_max + (baseline.sync_seats * amounts.sync_seat_max))) +
-                       (baseline.proposals * amounts.block_max) + as_real(baseline.queued.value);
-    const double gain_max = own - (as_real(epoch - idle_after - 2) * amounts.penalty_min);
-    if (balance <= before + gain_max) return false;
-
-    // Past deposits and consolidations are in states that nodes have pruned, but each adds at least kDepositMin.
-    const double epochs = as_real(epoch - baseline.epoch) + kUnpaidEpochs;
-    const double sync_epochs = std::min(epochs, as_real(rules.sync_period_epochs)) * std::max(1U, baseline.sync_seats);
-    const double loss_max = (epochs * amounts.penalty_max) + (sync_epochs * amounts.sync_seat_max);
-    if (balance >= before + kDepositMin - loss_max) return false;
-
-    // A sweep may have withdrawn most of such a deposit.
-    const auto was_swept_to = [&](double limit) {
-        return balance >= limit - loss_max && balance <= limit + std::max(0.0, gain_max);
-    };
-    if (!baseline.compounding && was_swept_to(as_real(kActivationBalance))) return false;
-    return !is_compounding(validator) || !was_swept_to(kCompoundingBalanceMax);
+bool balance_shows_client_or_sweep(const AbsentValidator& absence, const beacon::Validator& validator, Epoch epoch,
+                                   const RewardRules& rules) {
+    return excess_of(absence, validator, epoch, rules) != Excess::kNone;
 }
 
 bool balance_shows_idle(const AbsentValidator& absence, const beacon::Validator& validator, Epoch epoch,

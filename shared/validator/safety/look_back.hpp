@@ -67,6 +67,10 @@ struct RewardRules {
 [[nodiscard]] bool balance_shows_client(const AbsentValidator& absence, const beacon::Validator& validator, Epoch epoch,
                                         const RewardRules& rules);
 
+// The same, but also true if a deposit that a sweep has withdrawn would explain it. That is unlikely for several validators.
+[[nodiscard]] bool balance_shows_client_or_sweep(const AbsentValidator& absence, const beacon::Validator& validator,
+                                                 Epoch epoch, const RewardRules& rules);
+
 // Whether that balance has fallen as only an idle validator's does. Many balances show neither this nor a client.
 [[nodiscard]] bool balance_shows_idle(const AbsentValidator& absence, const beacon::Validator& validator, Epoch epoch,
                                       const RewardRules& rules);

@@ -61,6 +61,7 @@ Task<Result<LookBackResult>> LookBackCollector::run() {
         const bool checked = co_await check_balances(batch_at(all, first, kBalancesPerRequest));
         if (!checked) co_return failure(ErrorCode::kUnavailable, "no beacon node reports the validators' balances");
     }
+    if (signs_unless_swept_.size() > 1) result_.signs.merge(signs_unless_swept_);
     co_return std::move(result_);
 }
 
@@ -96,11 +97,16 @@ Task<void> LookBackCollector::check_rewards(Epoch epoch, std::span<AbsentValidat
 }
 
 Task<bool> LookBackCollector::check_balances(std::span<const AbsentValidator> batch) {
-    std::unordered_map<PublicKey, std::pair<const AbsentValidator*, SignTally>> open;
+    struct Tallies {
+        const AbsentValidator* absence;
+        SignTally client{};
+        SignTally client_or_sweep{};
+    };
+    std::unordered_map<PublicKey, Tallies> open;
     std::vector<PublicKey> keys;
     for (const AbsentValidator& absence : batch) {
         if (!absence.is_comparable() || result_.signs.contains(absence.key)) continue;
-        open.try_emplace(absence.key, &absence, SignTally{});
+        open.try_emplace(absence.key, &absence);
         keys.push_back(absence.key);
     }
     if (open.empty()) co_return true;
@@ -113,16 +119,18 @@ Task<bool> LookBackCollector::check_balances(std::span<const AbsentValidator> ba
         source.serves_balances = validators && validators.value().size() == keys.size();
         if (!source.serves_balances) continue;
         for (const beacon::Validator& validator : validators.value()) {
-            auto& [absence, tally] = open.at(validator.key);
-            tally.add(balance_shows_client(*absence, validator, epoch_, rules));
+            auto& [absence, client, client_or_sweep] = open.at(validator.key);
+            client.add(balance_shows_client(*absence, validator, epoch_, rules));
+            client_or_sweep.add(balance_shows_client_or_sweep(*absence, validator, epoch_, rules));
             if (balance_shows_idle(*absence, validator, epoch_, rules)) result_.idle.insert(validator.key);
         }
     }
     for (const auto& [key, entry] : open) {
-        const auto& [absence, tally] = entry;
-        if (!tally.is_sign()) continue;
-        result_.signs.emplace(key, "the balance of validator " + to_string(absence->index) + " shows that it has attested" +
-                                       since_last_use(*absence));
+        const auto& [absence, client, client_or_sweep] = entry;
+        if (!client.is_sign() && !client_or_sweep.is_sign()) continue;
+        std::map<PublicKey, std::string>& signs = client.is_sign() ? result_.signs : signs_unless_swept_;
+        signs.emplace(key, "the balance of validator " + to_string(absence->index) + " shows that it has attested" +
+                               since_last_use(*absence));
     }
     co_return std::ranges::any_of(sources_, &Source::serves_balances);
 }

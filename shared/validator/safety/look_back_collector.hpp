@@ -43,6 +43,7 @@ private:
     Epoch epoch_;
     std::vector<Source> sources_;
     LookBackResult result_;
+    std::map<PublicKey, std::string> signs_unless_swept_;
 
     Task<void> check_rewards(Epoch epoch, std::span<AbsentValidator> batch);
     Task<bool> check_balances(std::span<const AbsentValidator> batch);

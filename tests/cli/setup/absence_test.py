@@ -159,6 +159,10 @@ class OtherClient(AbsenceTest):
         self.assertIn("and with rewards: 2 signs", self.looked_back("primary"))
         self.assertIn("second_signer (3 keys)", self.cluster_command("primary", "halts"))
 
+    def test_balances_reveal_it_although_later_penalties_outweigh_its_rewards(self) -> None:
+        self.use_keys_elsewhere()
+        self.assertEqual(self.attested(self.boot_after(40) + 3, 1), [1])
+
     def test_rewards_reveal_it_without_a_baseline_and_a_lift_ends_the_halt(self) -> None:
         self.use_keys_elsewhere()
         for file in pathlib.Path(self.machines["secondary"].root).rglob("balances.json"):
