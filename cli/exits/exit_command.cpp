@@ -44,6 +44,7 @@ struct ExitKeys {
     signing::KeyFolder folder{};
     InstanceKeys running{};
     std::optional<signing::KeystoreLoad> opened{};  // `folder`, if it had to be decrypted to name its keys
+    bool is_incomplete{false};                      // a keystore is missing or damaged, and no instance has its key
 };
 
 Result<ExitKeys> keys_to_exit(const ExitOptions& options) {
@@ -52,7 +53,12 @@ Result<ExitKeys> keys_to_exit(const ExitOptions& options) {
     Result<Installation> installation = find_installed_keys(options.keys, options.data_dir);
     if (!installation && keys.running.local.empty() && (options.all || keys.running.remote.empty()))
         return installation.error();
-    if (installation) keys.folder = installation.value().folder;
+    if (installation) {
+        keys.folder = installation.value().folder;
+        std::erase_if(installation.value().expected_keystores,
+                      [&keys](const PublicKey& key) { return keys.running.local.contains(key); });
+        keys.is_incomplete = !installation.value().missing_keys().empty();
+    }
     // Beside keystores, --all has never included remote keys, and an exit cannot be undone.
     if (options.all && !(keys.folder.keys.empty() && keys.running.local.empty())) keys.running.remote.clear();
     if (installation) {
@@ -248,6 +254,12 @@ int exit_validators(const ExitOptions& options, const NamedValidators& named) {
     Result<ExitKeys> sources = keys_to_exit(options);
     if (!sources) return fail(kExitProgram, sources.error().message);
     Result<std::vector<PublicKey>> keys = keys_of(sources.value().folder, sources.value().opened);
+    if (!keys && !sources.value().running.local.empty()) {
+        print_warning("using only the running instance's keys: " + keys.error().message);
+        sources.value().folder.keys.clear();
+        sources.value().is_incomplete = true;
+        keys = std::vector<PublicKey>{};
+    }
     if (!keys) return fail(kExitProgram, keys.error().message);
     std::set<PublicKey> without_file = sources.value().running.local;
     without_file.insert_range(sources.value().running.remote);
@@ -265,7 +277,8 @@ int exit_validators(const ExitOptions& options, const NamedValidators& named) {
     if (named.empty()) omitted = find_omitted_keys(output.beacon_nodes, keys.value(), chain.value(), output.timeout);
     output.inform(omitted.notice);
     const int code = exit_selected(options, named, sources.value(), keys.value(), chain.value());
-    return code == kExitDone && options.all && omitted.may_activate ? kExitPartly : code;
+    const bool omits_keys = omitted.may_activate || sources.value().is_incomplete;
+    return code == kExitDone && options.all && omits_keys ? kExitPartly : code;
 }
 
 // Falls back to the beacon nodes of the installed instance.
@@ -343,8 +356,8 @@ int run_exit(const Words& words) {
         "  sudo holdfast exit 123456\n"
         "  sudo holdfast exit 123456 --output exit.json\n"
         "  holdfast exit --publish exit.json --beacon-nodes http://127.0.0.1:5052\n"
-        "\nExit codes: 0 done or already exiting, 3 only some exits were accepted or --all omitted a key that may still\n"
-        "activate, 1 none, 2 usage error.\n"};
+        "\nExit codes: 0 done or already exiting, 3 only some exits were accepted or --all omitted a key that is missing\n"
+        "or may still activate, 1 none, 2 usage error.\n"};
     declare(set, options);
     Words operands;
     const Form form{.program = kExitProgram,

@@ -261,7 +261,10 @@ Result<Installation> load_installation(const KeyChoice& choice, const OptionValu
     if (!data.empty()) {
         HOLDFAST_TRY(*installation.book, files.load_registry(""));
         if (const Result<std::vector<duties::ExpectedKey>> expected = duties::read_expected_keys(data)) {
-            for (const duties::ExpectedKey& one : expected.value()) installation.expected.push_back(one.key);
+            for (const duties::ExpectedKey& one : expected.value()) {
+                installation.expected.push_back(one.key);
+                if (!one.remote) installation.expected_keystores.push_back(one.key);
+            }
         }
     }
     duties::ValidatorRegistry& registry = installation.registry;
@@ -358,8 +361,19 @@ std::vector<PublicKey> Installation::deleted_keystores() const {
     return keys;
 }
 
+std::vector<PublicKey> Installation::missing_keys() const {
+    // Any of them may be in a file that does not name its key.
+    if (std::ranges::contains(folder.keys, std::optional<PublicKey>{}, &signing::FoundKey::named)) return {};
+    std::vector<PublicKey> keys = expected_keystores;
+    std::erase_if(keys, [this](const PublicKey& key) {
+        return registry.location(key) != duties::KeyLocation::kUnknown || !book->allows(key) || registry.is_disabled(key);
+    });
+    return keys;
+}
+
 std::vector<std::string> Installation::omissions() const {
     std::vector<std::string> parts = unknown;
+    for (const PublicKey& key : missing_keys()) parts.push_back(to_hex(key) + ", whose keystore is missing on this machine");
     for (const PublicKey& key : deleted_keystores()) {
         parts.push_back(to_hex(key) +
                         ", which was deleted through the Keymanager API or `holdfast keys delete`, and signs only after "

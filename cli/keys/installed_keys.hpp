@@ -22,6 +22,7 @@ struct Installation {
     // `disabled_files` are the keystores of keys that are deleted, or disabled at either instance.
     signing::KeyFolder folder;
     std::vector<PublicKey> expected;               // all that the instance has loaded, even if their source lacks them now
+    std::vector<PublicKey> expected_keystores;     // those of them that are not at a remote signer
     std::vector<std::string> unknown;              // keys and settings that cannot be determined from the files
     std::size_t disabled_by_proposer_settings{0};  // the first so many of `folder.disabled`
 
@@ -34,7 +35,9 @@ struct Installation {
     void prepare_copy(signing::FoundKey& key, bool with_folder_defaults) const;
     // The deleted keys that still have a file.
     [[nodiscard]] std::vector<PublicKey> deleted_keystores() const;
-    // `unknown`, and those keys.
+    // The expected keys that have neither a file nor a signer here, and are not deleted or disabled.
+    [[nodiscard]] std::vector<PublicKey> missing_keys() const;
+    // `unknown`, and the keys of these two lists.
     [[nodiscard]] std::vector<std::string> omissions() const;
     // The remote-signer keys that may sign.
     [[nodiscard]] std::vector<duties::RegistryEntry> remote_entries() const;

@@ -113,6 +113,7 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
     const SigningInstances instances = options.without_history
                                            ? SigningInstances{.unknown = "--without-history does not contact the protectors"}
                                            : find_signing_instances(options.connection, copied);
+    const int code = options.all && !installation.missing_keys().empty() ? kExitPartly : kExitDone;
     if (options.connection.json) {
         JsonWriter json;
         json.object([&] {
@@ -121,7 +122,7 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
         });
         print_json(json.take_line());
         warn_unless_halted(instances);
-        return kExitDone;
+        return code;
     }
     print_format(
         "Copied %s to %s, with their settings and the defaults%s.\n"
@@ -136,7 +137,7 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
             "epochs after the last attestation before signing with the copies.\n");
     }
     print_text(describe_recipients(entries) + "\nA backup does NOT stop the keys.\n" + describe(instances));
-    return kExitDone;
+    return code;
 }
 
 // An interrupted backup is resumed. Before its marker exists, it has only temporary files.
@@ -201,7 +202,8 @@ int run_keys_backup(const Words& words) {
                   "copy keys, encrypted with a new password, with their settings and slashing-protection data into a folder",
                   "Examples:\n"
                   "  holdfast keys backup --all --to /mnt/usb/keys\n"
-                  "  holdfast keys backup 0x8f.. --to /mnt/usb/one-key\n"};
+                  "  holdfast keys backup 0x8f.. --to /mnt/usb/one-key\n"
+                  "\nExit codes: 0 done, 3 --all omitted a key whose keystore is missing, 1 failed, 2 usage error.\n"};
     declare_backup(set, options);
     Words operands;
     const Form form{.program = kBackupProgram, .operands = "KEY...", .operands_max = protection::kRequestKeysMax};

@@ -1,9 +1,11 @@
 """Goal: an operator's ordinary mistakes with keys, settings and machines are prevented, reported or correctable. Method: an
 installed pair in virtual time, judged by the simulated chain."""
 import json
+import os
 import pathlib
 import shutil
 import signal
+from unittest import mock
 
 from harness import clock
 from harness.processes import wait_until
@@ -107,6 +109,20 @@ class Keys(SmallPair):
         wait_until(lambda: "key_missing" in self.instance("primary", "validators", "--json"), LONG, "the missing key")
         self.assertIn("Added 1 key", self.keys("primary", "add", "--from", source, "--new-validators"))
         self.assertIn(0, self.attested(self.next_epoch() + 4))
+
+    def test_a_missing_or_damaged_keystore_is_named_and_stops_no_exit(self) -> None:
+        key = self.pubkeys()[0]
+        self.install()
+        secondary = self.machines["secondary"]
+        keystore, cluster = pathlib.Path(secondary.settings("keystores", key + ".json")), secondary.settings("cluster.toml")
+        keystore.unlink()
+        self.restart("secondary")
+        backup = ("backup", "--all", "--to", self.run_.path("backup"), *backup_password(self.run_.folder))
+        with mock.patch.dict(os.environ, HOLDFAST_CLUSTER=cluster, HOLDFAST_RUN=secondary.path("run/holdfast")):
+            self.assertIn(key + ", whose keystore is missing", self.keys("secondary", *backup, code=3))
+            self.assertIn(key + ", whose keystore is missing", self.holdfast("exit", "--yes", "--print", "--all", code=3))
+            keystore.write_text('{"crypto": {')
+            self.assertRegex(self.holdfast("exit", "--yes", "--print", "1"), r'"validator_index": ?"1"')
 
 
 class Settings(SmallPair):
