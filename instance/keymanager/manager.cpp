@@ -4,6 +4,7 @@
 #include <atomic>
 #include <boost/asio/this_coro.hpp>
 #include <iterator>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -429,32 +430,59 @@ Task<bool> Manager::confirmed(std::uint64_t change) {
     co_return all_confirmed();
 }
 
-Task<void> Manager::apply_recorded_deletions() {
+// A key of a folder or a signer has no row before its deletion. If it has attested since, it was imported again.
+Task<Result<std::map<PublicKey, WallTime>>> Manager::read_recorded_deletions(bool with_other_sources) {
     Result<std::map<PublicKey, WallTime>> deletions = co_await deps_.protectors.deletions();
+    if (!deletions) co_return deletions;
+    std::map<PublicKey, WallTime>& times = deletions.value();
+    const auto lacks_row = [this](const PublicKey& key) { return key_registry_.find(key) == nullptr; };
+    if (!with_other_sources) std::erase_if(times, [&](const auto& one) { return lacks_row(one.first); });
+    std::vector<PublicKey> keys{std::from_range, std::views::keys(times) | std::views::filter(lacks_row)};
+    if (keys.empty()) co_return deletions;
+    const Result<std::vector<Record>> records = co_await deps_.protectors.read(std::move(keys));
+    if (!records) co_return records.error();
+    for (const Record& one : records.value()) {
+        const auto deleted = times.find(one.key);
+        const protection::AttestationMark last = one.record.attestation.value_or(protection::AttestationMark{});
+        if (deleted == times.end() || last.signing_root.is_zero()) continue;
+        if (last.target > protection::chain_time_at(deps_.chain, deleted->second).epoch + 1) times.erase(deleted);
+    }
+    co_return deletions;
+}
+
+Task<void> Manager::apply_recorded_deletions(bool with_other_sources) {
+    Result<std::map<PublicKey, WallTime>> deletions = co_await read_recorded_deletions(with_other_sources);
     while (!deletions) {
         co_await sleep_for(deps_.clock, deps_.chain.slot_duration);
-        deletions = co_await deps_.protectors.deletions();
+        deletions = co_await read_recorded_deletions(with_other_sources);
     }
     while (changing_.locked) co_await changing_.released.wait();
     const TaskLock lock{changing_};
     std::vector<PublicKey> keys;
+    bool changed = false;
     for (const auto& [key, time] : deletions.value()) {
         const KeyRow* known = key_registry_.find(key);
-        if (known == nullptr || known->state != KeyState::kUsed) continue;
+        if (known != nullptr && known->state != KeyState::kUsed) continue;
         // With the deletion's own time, a later import at either instance still wins.
-        KeyRow row = *known;
-        row.state = KeyState::kLeaving;
+        KeyRow row = known == nullptr ? KeyRow{.remote = hooks_.is_remote(key).value_or(false)} : *known;
+        row.state = known == nullptr ? KeyState::kGone : KeyState::kLeaving;
         row.stamp = {static_cast<std::uint64_t>(time.time_since_epoch() / std::chrono::microseconds{1}), deps_.instance};
-        if (row.stamp.number > known->stamp.number && key_registry_.merge(key, row, "")) keys.push_back(key);
+        // The row of the instance that deleted the key has that very time, and must win.
+        if (known == nullptr) --row.stamp.number;
+        const bool is_in_use = known != nullptr || hooks_.has(key);
+        if ((known != nullptr && row.stamp.number <= known->stamp.number) || !key_registry_.merge(key, row, "")) continue;
+        changed = true;
+        if (is_in_use) keys.push_back(key);
     }
-    if (keys.empty()) co_return;
+    if (!changed) co_return;
     hooks_.remove(keys);
     hooks_.use_remote(remote_keys());
     notify_changed(true, false);
-    log_error(
-        "Stopped {} deleted through the Keymanager API after this data directory was saved, first {}. Delete or import "
-        "them again",
-        count_text(keys.size(), "key that was", "keys that were"), to_hex(keys.front()));
+    if (!keys.empty())
+        log_error(
+            "Stopped {} deleted through the Keymanager API after this data directory was saved, first {}. Delete or import "
+            "them again",
+            count_text(keys.size(), "key that was", "keys that were"), to_hex(keys.front()));
     const Result<void> saved = co_await save();
     if (!saved) log_warn("{}", saved.error().message);
 }

@@ -154,7 +154,8 @@ public:
     Task<Result<void>> set_pairing(PairingRecord pairing);
     // Stops the keys that were deleted after their import, which a restored backup does not know. Returns once a quorum of
     // protectors has responded; the keys are in their doppelganger wait meanwhile.
-    Task<void> apply_recorded_deletions();
+    // `with_other_sources`: also those of the key folder and the signers, because no other installation uses these protectors.
+    Task<void> apply_recorded_deletions(bool with_other_sources);
 
     [[nodiscard]] const KeyRegistry& key_registry() const { return key_registry_; }
     [[nodiscard]] const ManagerDependencies& dependencies() const { return deps_; }
@@ -281,6 +282,7 @@ private:
     Task<void> refuse_keys_in_use_elsewhere(std::shared_ptr<DeleteRequest> request);
     Task<void> erase_requested_keys(std::shared_ptr<DeleteRequest> request, bool remote);
 
+    Task<Result<std::map<PublicKey, WallTime>>> read_recorded_deletions(bool with_other_sources);
     // Leaves out those that do not open, because the other instance would reject the whole message.
     Task<Result<std::map<PublicKey, EncryptedKey>>> read_keystores(std::vector<PublicKey> keys);
 

@@ -39,7 +39,9 @@ bool PendingChanges::is_paired() const {
 
 bool PendingChanges::awaits_pairing() const {
     const KeyRegistry& registry = manager_.key_registry();
-    return registry.partners().empty() && (!registry.pairing().keys.empty() || !key_sync_.refusal().empty());
+    // A rebuilt instance has another pairing key, and cannot open what is sealed for its predecessor.
+    if (!key_sync_.refusal().empty() && !manager_.is_in_contact()) return true;
+    return registry.partners().empty() && !registry.pairing().keys.empty();
 }
 
 bool PendingChanges::has_quorum_read() const {
@@ -56,7 +58,7 @@ Task<void> PendingChanges::wait_for_first_read() {
 
 bool PendingChanges::is_at_protectors(std::uint64_t change) const {
     const auto holds = [change](const Protector& one) { return one.held_upto > 0 && one.held_upto >= change; };
-    return std::cmp_greater_equal(std::ranges::count_if(protectors_, holds), quorum_);
+    return !awaits_pairing() && std::cmp_greater_equal(std::ranges::count_if(protectors_, holds), quorum_);
 }
 
 Task<bool> PendingChanges::deliver() {
@@ -72,10 +74,23 @@ Task<bool> PendingChanges::deliver() {
     }
 }
 
-bool PendingChanges::lacks_announced_changes() const {
+std::string PendingChanges::missing_changes() const {
     const KeyRegistry& registry = manager_.key_registry();
-    if (!is_paired() || registry.pairing().keys.begin()->second != numbered_by_ || manager_.is_in_contact()) return false;
-    return announced_upto_ > std::max(received_upto_, registry.progress().seen);
+    if (!is_paired() || registry.pairing().keys.begin()->second != numbered_by_ || manager_.is_in_contact()) return {};
+    if (announced_upto_ > std::max(received_upto_, registry.progress().seen)) {
+        return "the other instance has changed settings that could not wait at the protectors, because they are too large or "
+               "name builders";
+    }
+    // Each instance keeps a source of its own, and polls can no longer compare the two.
+    for (const char* option : kSharedOptions) {
+        const SourceRow* ours = registry.find_source(option, manager_.dependencies().instance);
+        const SourceRow* theirs = registry.find_source(option, registry.pairing().keys.begin()->first);
+        if (!announced_sources_.contains(option) || ours == nullptr || theirs == nullptr) continue;
+        const bool is_followed = registry.received_source(option) == nullptr && theirs->state == SourceRow::State::kFollowed;
+        if (is_followed && theirs->stamp > ours->stamp && theirs->digest != ours->digest)
+            return std::string{"the other instance's "} + option + " has changed, but this instance follows its own";
+    }
+    return {};
 }
 
 std::string PendingChanges::unreadable_message() const {
@@ -217,6 +232,7 @@ Task<void> PendingChanges::merge(Protector& protector, protection::SealedMessage
     if (std::exchange(numbered_by_, message.pairing_key) != message.pairing_key) received_upto_ = announced_upto_ = 0;
     std::uint64_t& upto = pending.complete ? received_upto_ : announced_upto_;
     upto = std::max(upto, pending.changes.upto);
+    for (const SourceRow& source : pending.changes.sources) announced_sources_.insert(source.option);
     manager_.merge_pending(message.from, pending.changes);
 }
 

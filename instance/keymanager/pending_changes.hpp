@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,8 +30,8 @@ public:
 
     // Another instance has made contact, but the two have not approved each other, so no change reaches it.
     [[nodiscard]] bool awaits_pairing() const;
-    // The other instance has announced changes that have not arrived here.
-    [[nodiscard]] bool lacks_announced_changes() const;
+    // Describes changes that the other instance has announced, and that do not apply here; otherwise empty.
+    [[nodiscard]] std::string missing_changes() const;
     // Names a protector whose message does not open; otherwise empty.
     [[nodiscard]] std::string unreadable_message() const;
 
@@ -64,7 +65,8 @@ private:
     // The latest of the partner's changes that its complete and its incomplete messages stand for.
     std::uint64_t received_upto_{0};
     std::uint64_t announced_upto_{0};
-    std::string numbered_by_;  // the pairing key to which these two belong
+    std::string numbered_by_;                  // the pairing key to which these two belong
+    std::set<std::string> announced_sources_;  // the options of the sources in the partner's messages
     Notifier changed_;
 
     [[nodiscard]] bool is_paired() const;

@@ -222,11 +222,9 @@ Task<bool> ManagedKeys::synchronize() {
 }
 
 void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks, bool on_duty) const {
-    if (pending_.lacks_announced_changes()) {
+    if (std::string missing = pending_.missing_changes(); !missing.empty()) {
         checks.push_back({.id = health::Check::kKeymanager,
-                          .detail =
-                              "the other instance has changed settings that could not wait at the protectors, because they "
-                              "are too large or name builders",
+                          .detail = std::move(missing),
                           .problem = on_duty ? std::optional{health::ProblemCode::kChangesMissing} : std::nullopt});
         return;
     }
@@ -263,8 +261,9 @@ void ManagedKeys::attach(ManagedBackends backends) {
     add(std::exchange(loaded_, {}));
     backends_.added->use(without_disabled(manager_.remote_keys()));
     update_joints();
-    if (settings_.check || manager_.key_registry().in_state(keymanager::KeyState::kUsed).empty()) return;
-    background_.spawn("recorded deletions", manager_.apply_recorded_deletions());
+    if (settings_.check) return;
+    const bool is_sole_installation = settings_.cluster->mode == protection::Mode::kFenced;
+    background_.spawn("recorded deletions", manager_.apply_recorded_deletions(is_sole_installation));
 }
 
 void ManagedKeys::update_joints() const {

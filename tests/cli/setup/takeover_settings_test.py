@@ -52,6 +52,12 @@ class TakeoverTest(PairTest):
         """Starts the machine's programs without waiting for the other machines."""
         self.machines[name].holdfast(*self.install_words(name), "--wait", "1s", code=None)
 
+    def empty_secondarys_data_directory(self) -> None:
+        self.machines["secondary"].stop("secondary")
+        data = pathlib.Path(self.machines["secondary"].path("var/lib/holdfast/secondary"))
+        shutil.rmtree(data)
+        data.mkdir(0o700)
+
     def lose_primary_and_boot_secondary(self) -> None:
         self.machines["witness"].end(signal.SIGKILL)
         self.boot("witness")
@@ -149,6 +155,36 @@ class TakeoverTest(PairTest):
         self.assertEqual(self.addresses("secondary"), [NEW, NEW, BY_FILE, NEW])
         problems = {one["code"]: one["severity"] for one in self.get("secondary", "/status")["problems"]}
         self.assertEqual(problems.get("changes_missing"), "critical", problems)
+
+    def test_duty_with_an_own_source_that_lacks_the_change_is_critical(self) -> None:
+        own = shutil.copy2(self.file, self.run_.path("own.toml"))
+        self.machines["secondary"].set_option("secondary", "proposer-settings", own)
+        self.restart(*BOTH)
+        clock.sleep(60)
+        self.machines["secondary"].end(signal.SIGKILL)
+        self.follow(BY_FILE)
+        self.wait_for_address("primary", BY_FILE)
+        self.lose_primary_and_boot_secondary()
+        wait_until(lambda: "changes_missing" in str(self.get("secondary", "/status")["problems"]), 60, "the problem")
+        shutil.copy(self.file, own)
+        wait_until(lambda: "changes_missing" not in str(self.get("secondary", "/status")["problems"]), 60, "its end")
+
+    def test_a_change_is_not_delivered_to_an_instance_that_has_lost_its_pairing(self) -> None:
+        self.restart("primary")
+        self.wait_for_address("secondary", POOL)
+        self.empty_secondarys_data_directory()
+        self.restart("secondary")
+        clock.sleep(60)
+        self.assertIn("not paired", self.machines["primary"].holdfast("set", "--fee-recipient", NEW, code=3))
+
+    def test_a_deleted_key_of_the_folder_stays_silent_after_a_lost_data_directory(self) -> None:
+        self.restart("primary")
+        self.wait_for_address("secondary", POOL)
+        http_json.request("DELETE", f"http://{self.api}/eth/v1/keystores", {"pubkeys": self.all_keys[:3]}, 60)
+        self.empty_secondarys_data_directory()
+        self.machines["secondary"].end(signal.SIGKILL)
+        self.lose_primary_and_boot_secondary()
+        self.assertEqual(self.attested(self.next_epoch() + 5), {3})
 
     def test_setups_copy_is_dropped_until_it_is_edited(self) -> None:
         copy = pathlib.Path(self.machines["secondary"].settings("files/proposer-settings-1.toml"))

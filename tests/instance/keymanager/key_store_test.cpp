@@ -39,7 +39,7 @@ struct KeyStoreTest : ::testing::Test {
 };
 
 Task<bool> apply_deletions(Manager& manager) {
-    co_await manager.apply_recorded_deletions();
+    co_await manager.apply_recorded_deletions(true);
     co_return true;
 }
 
