@@ -49,7 +49,7 @@ class ReplacementTest(InterruptionTest):
         self.install()
         self.machines["primary"].set_option("primary", "proposer-settings", str(self.followed))
         copy = pathlib.Path(self.machines["secondary"].settings("files/proposer-settings-1.toml"))
-        copy.parent.mkdir()
+        copy.parent.mkdir(exist_ok=True)
         shutil.copy(self.followed, copy)
         self.machines["secondary"].set_option("secondary", "proposer-settings", str(copy))
         self.restart("secondary", "primary")
