@@ -29,6 +29,7 @@ public:
         }
         chance(55) ? draw_operations_with_faults() : draw_faults();
         if (mix(scenario_.seed, 5) % 100 < 25) vary_node_faults();
+        if (mix(scenario_.seed, 6) % 100 < 10) add_false_reports();
         std::ranges::stable_sort(scenario_.faults, {}, &Fault::start);
         return scenario_;
     }
@@ -86,6 +87,14 @@ private:
             fault.kind = fault.amount < 100 ? kAcceptsInvalid : kRejectsValid;
             fault.amount = fault.amount < 100 ? 75 : 25;
         }
+    }
+
+    // Only the last protector lies. A rejoin or a change of members would need its records.
+    void add_false_reports() {
+        if (scenario_.protectors < 3 || !scenario_.actions.empty() || has_loss_or_wrong_clock()) return;
+        const FaultKind kind = pick({kFalseLifts, kFutureRecords});
+        scenario_.faults.push_back({kind, std::uint64_t{1} << (scenario_.protectors - 1), onset_, slots(8, 24), flag(50)});
+        if (kind == kFalseLifts) scenario_.faults.back().amount = 0;
     }
 
     // Alone, so that it explains whatever follows.
