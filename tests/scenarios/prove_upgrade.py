@@ -301,7 +301,10 @@ class Upgrade:
 
     def _enabled(self, name: str) -> dict[int, str]:
         """The fee recipient of each validator that the instance may sign with."""
-        listed = http_json.get(f"http://127.0.0.1:{self._machines[name].status_port}/v1/validators")["validators"]
+        url = f"http://127.0.0.1:{self._machines[name].status_port}/v1/validators"
+        listed = http_json.get(url)["validators"]
+        while listed and (page := http_json.get(f"{url}?after={listed[-1]['pubkey']}")["validators"]):
+            listed += page
         return {self._keys.index(one["pubkey"]): one["fee_recipient"] for one in listed if one["status"] == "enabled"}
 
     def _compare_keys(self) -> list[str]:
