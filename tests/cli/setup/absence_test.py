@@ -138,24 +138,24 @@ class OtherClient(AbsenceTest):
         other.kill()
         return other
 
-    def test_balances_reveal_a_client_that_starts_after_the_wait(self) -> None:
-        other = self.use_keys_elsewhere()
+    def assert_safe_return_beside(self, other: Primary) -> None:
+        """The pair boots, and the other client follows once the wait is over."""
         self.boot_after(4)
         self.wait_epochs(2)
         other.start()
         self.assertEqual(self.attested(self.next_epoch() + 1, 2), [4, 4])
         self.assertEqual(self.chain.score()["slashable"], [])
+
+    def test_balances_reveal_a_client_that_starts_after_the_wait(self) -> None:
+        other = self.use_keys_elsewhere()
+        self.assert_safe_return_beside(other)
         self.assertIn("4 keys, 4 with a balance from that time, and with rewards: 3 signs", self.looked_back("primary"))
         self.assertRegex(self.cluster_command("primary", "halts"), r"the balance of validator [012] shows that it has attested")
 
     def test_a_moved_key_whose_deposit_hides_its_sign_is_halted_with_the_others(self) -> None:
         other = self.use_keys_elsewhere()
         http_json.post(self.chain.admin + "/validator", {"top_up": 2, "gwei": 10**9, "epoch": self.next_epoch() + 1})
-        self.boot_after(4)
-        self.wait_epochs(2)
-        other.start()
-        self.assertEqual(self.attested(self.next_epoch() + 1, 2), [4, 4])
-        self.assertEqual(self.chain.score()["slashable"], [])
+        self.assert_safe_return_beside(other)
         self.assertIn("and with rewards: 2 signs", self.looked_back("primary"))
         self.assertIn("second_signer (3 keys)", self.cluster_command("primary", "halts"))
 
