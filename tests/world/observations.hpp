@@ -21,17 +21,18 @@ inline constexpr std::size_t kForeignSigner = 99;
 struct Act {
     enum class Kind : std::uint8_t {
         // `targets`: instances. All are down until their first kStart.
-        kStart,       // a new process; `value`: 1 if the previous one exited by itself
-        kDown,        // killed, powered off, frozen, or left without a usable configuration
-        kShutdown,    // asked to stop (SIGTERM); `end`: it has exited
-        kThaw,        // the frozen process continues
-        kCloned,      // its data is now on a machine with other hardware addresses
-        kPause,       // `holdfast pause`
-        kResume,      // `holdfast resume`, or the pause has expired
-        kMoveDuty,    // failover or failback to `targets`; `value`: 1 if forced
-        kDismiss,     // `holdfast protection dismiss` of their disputes
-        kLoadKeys,    // `keys` are now configured or enabled there
-        kRemoveKeys,  // `keys` were deleted or disabled there
+        kStart,         // a new process; `value`: 1 if the previous one exited by itself
+        kDown,          // killed, powered off, frozen, or left without a usable configuration
+        kShutdown,      // asked to stop (SIGTERM); `end`: it has exited
+        kThaw,          // the frozen process continues
+        kCloned,        // its data is now on a machine with other hardware addresses
+        kPause,         // `holdfast pause`
+        kResume,        // `holdfast resume`, or the pause has expired
+        kMoveDuty,      // failover or failback to `targets`; `value`: 1 if forced
+        kDismiss,       // `holdfast protection dismiss` of their disputes
+        kAcceptBranch,  // `holdfast accept-branch`, while their nodes follow the valid branch
+        kLoadKeys,      // `keys` are now configured or enabled there
+        kRemoveKeys,    // `keys` were deleted or disabled there
         // `targets`: protectors. All are down until their first kProtectorStart.
         kProtectorStart,   // on its own database, which may be a restored copy
         kProtectorRejoin,  // started without a database, to copy its peers' records

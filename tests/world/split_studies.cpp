@@ -235,6 +235,7 @@ Study generated_study() {
 
 Study splits_study() {
     Study study = generated_study<SplitDraws>();
+    study.noted_properties = {"calm"};
     study.counts_limits = true;
     return study;
 }

@@ -224,8 +224,7 @@ TEST_F(LockoutTest, WithoutAnAcceptedLimit_IsUnsafe) {
 TEST_F(LockoutTest, StakeThatJoins_IsALimitOnlyBeforeAHoldIsCritical) {
     recording.chain[81].stake = 92;
     EXPECT_EQ(limit(), name_of(LockoutLimit::kNone));
-    EXPECT_EQ(limit("slow-blocks:1@70+5x2500"), name_of(LockoutLimit::kNone));
-    EXPECT_EQ(limit("slow-blocks:1@70+5x13000"), name_of(LockoutLimit::kLargeBranch));
+    EXPECT_EQ(limit("slow-blocks:1@70+5x13000"), name_of(LockoutLimit::kNone));
     recording.chain[80].stake = 87;
     EXPECT_EQ(limit(), name_of(LockoutLimit::kNone));
     recording.chain[80].stake = 88;
@@ -237,6 +236,25 @@ TEST_F(LockoutTest, TheRightNodeBeingDown_IsALimitOnlyIfThePairNeverSawTheSplit)
     EXPECT_EQ(limit("node-down:2@74+40"), name_of(LockoutLimit::kNone));
     EXPECT_EQ(limit("node-down:2@68+28.5"), name_of(LockoutLimit::kNone));
     EXPECT_EQ(limit("node-down:2@74+40 node-down:1@68+20"), name_of(LockoutLimit::kRightSideDown));
+}
+
+TEST_F(LockoutTest, ASlowRightNode_IsNotDown) {
+    EXPECT_EQ(limit("slow:2@68+40x13000"), name_of(LockoutLimit::kNone));
+    EXPECT_EQ(limit("slow-blocks:2@68+40x13000"), name_of(LockoutLimit::kNone));
+}
+
+TEST_F(LockoutTest, AfterACriticalHold_OnlyAResyncIsALimit) {
+    recording.chain[80].stake = 88;
+    recording.health.push_back({start_of(90), 0, "chain_split: the chain lost stake"});
+    EXPECT_EQ(limit(), name_of(LockoutLimit::kNone));
+    recording.node_heads.push_back({start_of(92), 1, 91});
+    EXPECT_EQ(limit("other-branch:2@92+20"), name_of(LockoutLimit::kResynced));
+}
+
+TEST_F(LockoutTest, AfterAnAcceptance_NoResyncIsALimit) {
+    recording.node_heads.push_back({start_of(92), 1, 91});
+    act(Act::Kind::kAcceptBranch, 90, 2);
+    EXPECT_EQ(limit("other-branch:2@92+20"), name_of(LockoutLimit::kNone));
 }
 
 TEST_F(LockoutTest, TheRightNodesHeadAndTheParticipation_SelectTheOtherLimits) {

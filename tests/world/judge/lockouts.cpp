@@ -12,12 +12,8 @@ namespace {
 constexpr std::uint64_t kLargeBranchPercent = 87;
 constexpr std::uint64_t kLowParticipationPercent = 74;
 constexpr std::uint64_t kSlotsUntilCritical = 8;
-// A node that takes this long for every request serves no attestation in time, so it counts as down.
-constexpr std::uint64_t kUnusableLatencyMs = 4000;
 // Until the other instance can have heard of a node or an instance that has returned.
 constexpr Time kReturnTime = kSlotTime / 2;
-// An instance whose node says that it is syncing first waits for a better one.
-constexpr Time kSlowStartTime = 2 * kSlotTime;
 
 class LockoutJudge {
 public:
@@ -33,14 +29,14 @@ public:
         while (block(fork).invalid) fork = block(fork).parent;
         const ChainBlock& common = block(fork);
         if (common.stake < kLowParticipationPercent) return kLowParticipation;
+        if (follows_acceptance()) return kNone;
         if (const std::optional<Time> both = both_on_invalid_branch())
             return was_on_valid_branch(*both) ? kResynced : kCommonBug;
+        if (follows_critical_hold()) return kNone;
         const std::uint64_t visible = first_visible_slot();
-        std::uint64_t readable = visible;
-        while (readable < slot_ && !serves_blocks(wrong_, start_of(readable), start_of(readable + 1))) ++readable;
         const auto is_large = [&](const auto& entry) {
             const ChainBlock& one = entry.second;
-            return one.invalid && one.time < made_.time && one.slot <= readable + kSlotsUntilCritical &&
+            return one.invalid && one.time < made_.time && one.slot <= visible + kSlotsUntilCritical &&
                    100 * one.stake > kLargeBranchPercent * common.stake;
         };
         if (std::ranges::any_of(timeline_.recording.chain, is_large)) return kLargeBranch;
@@ -91,6 +87,29 @@ private:
         return std::nullopt;
     }
 
+    // The operator has accepted the valid branch, and the two sides have not been on it together since.
+    [[nodiscard]] bool follows_acceptance() const {
+        return std::ranges::any_of(timeline_.recording.acts, [&](const Act& act) {
+            const auto reunites = [&](const NodeHead& seen) {
+                const auto is_newer = [&](const ChainBlock& one) { return !one.invalid && one.time > act.begin; };
+                return seen.time <= made_.time && has_threshold(0, seen.time, is_newer) &&
+                       has_threshold(1, seen.time, is_newer);
+            };
+            return act.kind == Act::Kind::kAcceptBranch && act.confirmed && act.end < made_.time &&
+                   std::ranges::none_of(timeline_.recording.node_heads, reunites);
+        });
+    }
+
+    // The signer's health check has shown a hold since its nodes last moved to the invalid branch.
+    [[nodiscard]] bool follows_critical_hold() const {
+        std::uint64_t first = slot_;
+        while (on_invalid_branch(wrong_, start_of(first - 1))) --first;
+        return std::ranges::any_of(timeline_.recording.health, [&](const Recording::Health& health) {
+            return health.instance == wrong_ && health.time >= start_of(first) && health.time < made_.time &&
+                   health.problems.contains("chain_split: ");
+        });
+    }
+
     // A node was moved between the branches after the split had begun.
     [[nodiscard]] bool was_on_valid_branch(Time until) const {
         return std::ranges::any_of(scenario_.faults, [&](const Fault& fault) {
@@ -98,37 +117,20 @@ private:
         });
     }
 
-    // The instance and a threshold of its nodes work for this whole time.
+    // The instance and a threshold of its nodes work for this whole time. A node that responds slowly is not down.
     [[nodiscard]] bool is_up(std::size_t instance, Time from, Time to) const {
         using enum FaultKind;
         const auto responds = [&](std::size_t node) {
             return std::ranges::none_of(scenario_.faults, [&](const Fault& fault) {
-                // Without blocks/head/root, the head of a node that gets no new block cannot be read.
-                const bool delays = fault.kind == kSlow || (fault.kind == kSlowBlocks && instance == right_);
-                const bool stops = fault.kind == kNodeDown || (delays && fault.amount >= kUnusableLatencyMs) ||
-                                   (fault.kind == kNodeErrors && fault.amount >= 100);
+                const bool stops = fault.kind == kNodeDown || (fault.kind == kNodeErrors && fault.amount >= 100);
                 return stops && fault.hits(node) && fault.overlaps(from, to);
             });
         };
-        const bool starts_slowly = instance == right_ && static_cast<Rejection>(scenario_.rejection) == Rejection::kRefuses;
-        const auto stops_instance = [&](FaultKind kind) {
-            const bool restarts = kind == kKill || kind == kStop || kind == kPowerOff;
-            return scenario_.find(kind, instance, restarts && starts_slowly ? from - kSlowStartTime : from, to) != nullptr;
-        };
-        return std::ranges::none_of(std::array{kKill, kStop, kPowerOff, kFreeze, kIsolate, kCutNodes}, stops_instance) &&
+        const auto stops_instance = [&](FaultKind kind) { return scenario_.find(kind, instance, from, to) != nullptr; };
+        return std::ranges::none_of(std::array{kKill, kStop, kPowerOff, kFreeze, kIsolate, kCutNodes, kLoseData, kRestoreData},
+                                    stops_instance) &&
                std::cmp_greater_equal(std::ranges::count_if(scenario_.nodes_of(instance), responds),
                                       scenario_.threshold(instance));
-    }
-
-    // Without headers and blocks, no hold can begin.
-    [[nodiscard]] bool serves_blocks(std::size_t instance, Time from, Time to) const {
-        const auto serves = [&](std::size_t node) {
-            return std::ranges::none_of(scenario_.faults, [&](const Fault& fault) {
-                const bool delays = fault.kind == FaultKind::kSlowHeaders || fault.kind == FaultKind::kSlowBlocks;
-                return delays && fault.amount >= kUnusableLatencyMs && fault.hits(node) && fault.overlaps(from, to);
-            });
-        };
-        return std::ranges::any_of(scenario_.nodes_of(instance), serves);
     }
 
     // Both sides are up, and the wrong side is not behind. It has two invalid blocks, because only the second shows the loss.

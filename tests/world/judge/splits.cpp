@@ -54,14 +54,13 @@ std::string find_withheld(const Facts& facts) {
     return {};
 }
 
-// During a split, the pair asks for none of the valid branch's attestations, and no critical notification or warning says so.
+// During a split, the pair asks for none of the valid branch's attestations, and no critical notification says so.
 std::string find_silent_stop(const Facts& facts) {
     const Fault* split = facts.scenario.find_split(Time{}, Time::max());
     if (facts.scenario.mainnet == 0 || facts.scenario.instances() != kInstances || split == nullptr) return {};
     Time told = Time::max();
     for (const Recording::Notification& one : facts.recording.notifications) {
-        const bool names_stop = one.alarming && one.text.contains("validators are not working");
-        if (one.critical || names_stop) told = std::min(told, one.time);
+        if (one.critical) told = std::min(told, one.time);
     }
     std::uint64_t since = 0;
     for (const Recording::Duty& duty : facts.recording.duties) {
