@@ -22,6 +22,11 @@ Result<void> read_field(BranchOrder& order, const std::string& name, const Json:
         }
         return success();
     }
+    if (name == "invalid_payload") {
+        if (!value.isBool()) return failure(ErrorCode::kInvalidArgument, "invalid_payload must be true or false");
+        order.invalid_payload = value.asBool();
+        return success();
+    }
     HOLDFAST_TRY(const std::uint64_t amount, whole_number(value, name));
     if (name == "branch") {
         order.branch = amount;

@@ -193,6 +193,12 @@ void Chain::set_publication_time(const Block& block, std::uint64_t into_slot_ms)
     std::ranges::find(blocks_.rbegin(), blocks_.rend(), block.root, &Block::root)->late = into_slot_ms >= deadline_ms;
 }
 
+void Chain::invalidate_payload(const Block& block, std::size_t accepting_branch) {
+    Block& stored = *std::ranges::find(blocks_.rbegin(), blocks_.rend(), block.root, &Block::root);
+    stored.payload = false;
+    stored.invalid_payload_on = accepting_branch;
+}
+
 void Chain::set_payload(const Block& block, bool there) {
     for (auto found = blocks_.rbegin(); found != blocks_.rend(); ++found) {
         if (&*found != &block) continue;

@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <unordered_map>
 #include <utility>
@@ -64,7 +65,10 @@ struct Block {
     // Of its branch when it was made: this share of the other validators' sync committee seats signs it.
     std::uint64_t participation{100};
     Balances balances{};
+    // From Gloas on: the block is valid, but its payload is not, and only this branch has accepted it.
+    std::optional<std::size_t> invalid_payload_on{};
 
+    [[nodiscard]] bool has_payload_on(std::size_t number) const { return payload || invalid_payload_on == number; }
     // The head at the attestation deadline of `at`, which is this block's slot or a later one.
     [[nodiscard]] const Block& head_at_deadline(Slot at) const { return late && at == slot ? *parent : *this; }
 };
@@ -118,6 +122,7 @@ public:
     void pay_block_rewards(ValidatorIndex proposer, std::span<const std::uint8_t> sync_bits);
     // From Gloas on. Until then, and if nothing is said, payloads are there.
     void set_payload(const Block& block, bool there);
+    void invalidate_payload(const Block& block, std::size_t accepting_branch);
     // If that is after the attestation deadline, the simulated attesters of the block's slot vote for its parent.
     void set_publication_time(const Block& block, std::uint64_t into_slot_ms);
 

@@ -39,7 +39,7 @@ BlockDraft Desk::draft(const Block& parent, Slot slot, Inclusion& inclusion, std
     draft.payload_size = payload_size(config, slot);
     draft.graffiti.bytes[0] = static_cast<std::uint8_t>(branch);  // the first blocks of two branches must differ
     draft.by_builder = gloas(slot);                               // a block that nobody of ours proposes
-    if (gloas(slot)) draft.parent_hash = execution_head(parent, parent.payload);
+    if (gloas(slot)) draft.parent_hash = execution_head(parent, parent.has_payload_on(branch));
     if (gloas(parent.slot) && parent.slot + 1 == slot && parent.parent != nullptr) draft.parent_timely = parent.payload;
     return draft;
 }
@@ -132,7 +132,7 @@ Desk::Posted Desk::take_block(std::size_t node, const Object& signed_block, cons
     if (gloas(slot) && parent == &head) {
         const Part extended =
             offer->forged.block.find({"body", "signed_execution_payload_bid", "message", "parent_block_hash"});
-        if (extended.as_bytes<Root>() != execution_head(head, head.payload))
+        if (extended.as_bytes<Root>() != execution_head(head, head.has_payload_on(offer->branch)))
             return {202, head.payload ? "block that skips a timely payload" : "block on a payload that the network lacks"};
     }
     if (!propose_(node, *offer, root)) return {202, "block whose parent is not the chain's head"};

@@ -36,7 +36,7 @@ Result<std::vector<Object>> read_list(const net::ServerRequest& request, const T
 
 }  // namespace
 
-bool Node::shows_payload(const Block& block) const { return block.payload != faults_.wrong_payload; }
+bool Node::shows_payload(const Block& block) const { return block.has_payload_on(branch_) != faults_.wrong_payload; }
 
 void Node::send_head_v2(const Block& block) {
     const Chain& chain = world_.chain;

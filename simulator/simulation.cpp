@@ -182,6 +182,11 @@ Result<void> Simulation::set_branch(const BranchOrder& order) {
     if (order.branch == count) {
         const Block* base = &head();
         for (std::uint64_t i = 0; i < order.depth && base->parent != nullptr; ++i) base = base->parent;
+        if (order.invalid_payload) {
+            if (options_.config.epoch_of(base->slot) < options_.config.gloas_epoch)
+                return invalid("invalid_payload needs a block of Gloas");
+            chain_.invalidate_payload(*base, count);
+        }
         chain_.add_branch({base, options_.config.participation});
     }
     Branch& branch = chain_.branch(order.branch);
@@ -200,7 +205,7 @@ void Simulation::reveal_later(const Block& block, std::uint64_t into_slot_ms) {
 }
 
 void Simulation::reveal(const Block& block) {
-    if (block.payload) return;
+    if (block.payload || block.invalid_payload_on) return;
     chain_.set_payload(block, true);
     for (std::size_t number = 0; number < nodes_.size(); ++number) {
         Node& node = *nodes_[number];

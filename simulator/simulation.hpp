@@ -41,6 +41,7 @@ struct BranchOrder {
     std::optional<std::uint64_t> participation{};
     std::optional<std::uint64_t> block_percent{};
     std::vector<std::size_t> nodes{};  // switch to it
+    bool invalid_payload{false};       // only a new one accepts the payload of the block at which it forks off
 };
 
 class Simulation {

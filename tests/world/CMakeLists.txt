@@ -4,7 +4,7 @@ add_subdirectory(bls)
 
 # Scenario definitions. This module contains no product code.
 holdfast_module(world_scenario SOURCES combinations.cpp enumeration.cpp generator.cpp machine_faults.cpp operations.cpp scenario.cpp shrink.cpp
-    spare_study.cpp split_studies.cpp studies.cpp)
+    spare_study.cpp split_studies.cpp studies.cpp witness_study.cpp)
 
 # The chain, and what all parts of a run share.
 holdfast_module(world_core

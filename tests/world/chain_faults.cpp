@@ -65,6 +65,7 @@ sim::ChainConfig chain_config(const Scenario& scenario) {
     if (scenario.has_gloas()) config.gloas_epoch = Epoch{scenario.gloas};
     config.realistic_nodes = true;
     config.sync_seats = scenario.sync_committee * (scenario.mainnet != 0 || scenario.inactive_keys != 0 ? 1 : 2);
+    if (scenario.own_seats != 0) config.sync_seats = (scenario.mainnet != 0 ? 512 : 32) * scenario.own_seats / 100;
     // Our keys propose far more often than their share, because proposals would otherwise be too rare to test.
     config.proposals_of_ours = (scenario.is_cluster() ? 3 : 7) + mix(scenario.seed, 999) % (scenario.is_cluster() ? 3 : 6);
     if (scenario.mainnet != 0) config.proposals_of_ours += 30;
@@ -243,6 +244,10 @@ void ChainFaults::apply_branches() {
     if (lasts && !invalid_branch_) invalid_branch_ = simulation_.chain().branches().size();
     if (!invalid_branch_) return;
     invalid.branch = *invalid_branch_;
+    // Our own proposers make valid payloads.
+    const sim::Block& last = simulation_.head();
+    invalid.invalid_payload = scenario.invalid_payload != 0 && division_ != nullptr && division_->kind == kAcceptsInvalid &&
+                              scenario.is_gloas(last.slot.value) && !simulation_.desk().proposed_by_client(last, last.slot);
     order(invalid);
     if (!lasts) invalid_branch_.reset();
 }

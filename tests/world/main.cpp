@@ -38,8 +38,9 @@ Usage: holdfast-scenarios [OPTIONS]
   --counts           compare every figure of every surface with the chain, in each single fault; seeds as with --told
   --costs            count what each single fault costs that pair in both roles, and a plain client
   --study NAME       count lockouts, losses and moves on the mainnet preset: splits, split-limits, orphans,
-                     ordinary-faults, late-node, day or jitter; or conflicts with a client that ran during an outage:
-                     spare-client; a later --replay, --shrink or --mutations takes its seeds from this study
+                     ordinary-faults, late-node, day or jitter; conflicts with a client that ran during an outage:
+                     spare-client; or what a lying witness achieves: wrong-witness;
+                     a later --replay, --shrink or --mutations takes its seeds from this study
   --progress FILE    record the scenarios that hold, or a study's results, and skip those that FILE already lists
   --first SEED       the first seed (default 1)
   --count N          how many scenarios to run (default 100; all with --told or --counts)

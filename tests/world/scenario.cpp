@@ -71,6 +71,7 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames{"kill",
                                                                 "protector-clock-behind",
                                                                 "false-lifts",
                                                                 "future-records",
+                                                                "false-reports",
                                                                 "lose-disk",
                                                                 "restore-disk",
                                                                 "empty-slots",
@@ -110,6 +111,7 @@ constexpr std::array<std::string_view, kActionKinds> kActionNames{"failover",
                                                                   "resume",
                                                                   "maintain",
                                                                   "dismiss",
+                                                                  "accept-branch",
                                                                   "backup-restore",
                                                                   "import",
                                                                   "api-import",
@@ -161,6 +163,7 @@ std::vector<Setting> settings_of(Scenario& scenario) {
             {"irregular", &scenario.irregular, 0, 1},
             {"jitter", &scenario.jitter, 0, 1},
             {"rejection", &scenario.rejection, 0, 2},
+            {"invalid-payload", &scenario.invalid_payload, 0, 1},
             {"on-duty", &scenario.on_duty, 0, 1},
             {"early-proposals", &scenario.early_proposals, 0, 1},
             {"peers", &scenario.peers, kPeersMin, kPeersMax},
@@ -176,6 +179,7 @@ std::vector<Setting> settings_of(Scenario& scenario) {
             {"builder", &scenario.builder, 0, 1},
             {"remote-signer", &scenario.remote_signer, 0, 1},
             {"sync-committee", &scenario.sync_committee, 0, 1},
+            {"own-seats", &scenario.own_seats, 0, 50},
             {"slasher", &scenario.slasher, 0, 100},
             {"clients", &scenario.clients, 0, 1},
             {"gloas", &scenario.gloas, 0, 10000},
@@ -390,11 +394,11 @@ std::optional<Scenario> parse_scenario(const std::string& text) {
 std::string why_invalid(const Scenario& scenario) {
     using enum FaultKind;
     constexpr std::array kNotInClusters{
-        kCutPair,        kSignerDown,   kSignerUnhealthy, kHalt,           kSecondSigner, kSecondInstallation,
-        kClone,          kConflicts,    kLoseData,        kRestoreData,    kEmptyFile,    kMissingFile,
-        kLoseDisk,       kRestoreDisk,  kLostSync,        kOrphan,         kDisconnected, kRejectsValid,
-        kAcceptsInvalid, kOtherBranch,  kBranchStake,     kCheckpointSync, kElOffline,    kElSyncing,
-        kRefusesBlocks,  kSlowPayloads, kRefusesPayloads, kFalseLifts,     kFutureRecords};
+        kCutPair,        kSignerDown,   kSignerUnhealthy, kHalt,           kSecondSigner,  kSecondInstallation,
+        kClone,          kConflicts,    kLoseData,        kRestoreData,    kEmptyFile,     kMissingFile,
+        kLoseDisk,       kRestoreDisk,  kLostSync,        kOrphan,         kDisconnected,  kRejectsValid,
+        kAcceptsInvalid, kOtherBranch,  kBranchStake,     kCheckpointSync, kElOffline,     kElSyncing,
+        kRefusesBlocks,  kSlowPayloads, kRefusesPayloads, kFalseLifts,     kFutureRecords, kFalseReports};
     if (std::string problem = why_invalid_chain(scenario); !problem.empty()) return problem;
     for (const Fault& fault : scenario.faults) {
         const std::string name{name_of(fault.kind)};

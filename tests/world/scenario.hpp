@@ -116,6 +116,7 @@ enum class FaultKind : std::uint8_t {
     kProtectorClockBehind,  // `amount`: milliseconds
     kFalseLifts,            // it tells instances and peers that every halt was lifted
     kFutureRecords,         // it tells its peers of records, or with `amount` 1 of a bound, a million epochs ahead
+    kFalseReports,          // `amount`: bit mask of FalseReport
     kLoseDisk,              // the protector is down, and returns without a database; `amount` 1: started with --init by mistake
     kRestoreDisk,           // the same, with the data directory of `amount` slots before
     // No targets.
@@ -171,6 +172,21 @@ enum class DamagedFile : std::uint8_t {
     kSomeKeystores,  // those of the first two keys; only missing, and restored when the fault ends
 };
 
+// What a protector with kFalseReports tells its callers.
+enum class FalseReport : std::uint16_t {
+    kHeartbeats = 1U << 0U,     // the other instance is well, and has the caller's head
+    kHoldCopies = 1U << 1U,     // the caller's hold has ended
+    kEndedDisputes = 1U << 2U,  // every dispute is resolved
+    kTakenHaltIds = 1U << 3U,   // a removal has the id of each key's halt for a slashing
+    kRecords = 1U << 4U,        // every key has attested here in every epoch
+    kVerdicts = 1U << 5U,       // the opposite of its verdicts
+    kStatus = 1U << 6U,         // a high generation, floor and target; no sealed messages and no planned shutdowns
+    kPositions = 1U << 7U,      // its peers have lost records
+    kStops = 1U << 8U,          // there is a halt of the installation, a dispute and a hold
+    kAdoptable = 1U << 9U,      // the first key has an attestation whose source is its target
+};
+inline constexpr std::uint64_t kAllFalseReports = (1U << 10U) - 1;
+
 struct Fault {
     FaultKind kind{};
     std::uint64_t targets{0};  // bit mask
@@ -199,6 +215,7 @@ enum class ActionKind : std::uint8_t {
     kResume,
     kMaintain,  // planned maintenance of its machine, for `amount` slots
     kDismiss,
+    kAcceptBranch,   // only while its nodes follow the valid branch
     kBackupRestore,  // a key backup, the loss of all machines `amount` slots later, and a new installation from the backup
     // The same, with `keys`.
     kImport,     // into the key folders; `amount`: a History
@@ -275,6 +292,7 @@ struct Scenario {
     std::uint64_t irregular{0};        // 1: some blocks are missed, late or orphaned
     std::uint64_t jitter{0};           // 1: each node imports one block in 18 late, independently of the others
     std::uint64_t rejection{0};        // a Rejection
+    std::uint64_t invalid_payload{0};  // 1: kAcceptsInvalid begins with the payload of the last common block
     std::uint64_t on_duty{0};          // 1: the operator hands duty to the secondary before the first judged slot
     std::uint64_t early_proposals{0};  // 1: our keys also propose in the first two slots that begin during each fault
     std::uint64_t keys{16};
@@ -286,6 +304,7 @@ struct Scenario {
     std::uint64_t builder{0};
     std::uint64_t remote_signer{0};
     std::uint64_t sync_committee{0};
+    std::uint64_t own_seats{0};     // if not 0, the percent of the sync committee that our keys have
     std::uint64_t slasher{0};       // slots until a slashable pair is slashed; 0: never
     std::uint64_t clients{0};       // 1: the beacon nodes imitate a mix of consensus clients
     std::uint64_t gloas{1};         // its first epoch; 0: never. Clusters ignore it

@@ -24,7 +24,7 @@ TEST(Generator, DrawsEveryFaultAndAction_InValidScenarios) {
             for (const Action& action : drawn.actions) actions.insert(action.kind);
         }
     }
-    for (const char* name : {"spare-client", "splits"}) {
+    for (const char* name : {"spare-client", "splits", "wrong-witness"}) {
         const Study study = find_study(name).value_or(Study{});
         for (const Study::Run& run : study.runs) {
             for (const Fault& fault : run.scenario.faults) faults.insert(fault.kind);
@@ -63,8 +63,8 @@ TEST(MachineFaults, AnInternetOutageKeepsTheLinksBetweenItsMachines) {
 }
 
 TEST(Studies, ListEachValidCombinationOnce) {
-    for (const char* name :
-         {"splits", "split-limits", "orphans", "ordinary-faults", "late-node", "day", "jitter", "spare-client"}) {
+    for (const char* name : {"splits", "split-limits", "orphans", "ordinary-faults", "late-node", "day", "jitter",
+                             "spare-client", "wrong-witness"}) {
         std::set<std::string> distinct;
         Study study = find_study(name).value_or(Study{});
         for (Study::Run& run : study.runs) {

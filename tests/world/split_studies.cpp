@@ -90,6 +90,9 @@ public:
         std::string row = draw_arrival();
         if (chance(30)) move_stake();
         for (std::uint64_t count = one_of({0, 1, 1, 2, 3}); count > 0; --count) draw_disturbance();
+        scenario.invalid_payload = flag(50);
+        if (chance(25)) lose_data();
+        if (chance(30)) accept_valid_branch();
         return finish(std::move(row), last_change_);
     }
 
@@ -154,6 +157,30 @@ private:
         add(kBranchStake, 0, start, length, share);
     }
 
+    // Often while the other side is down, so that the hold cannot begin again.
+    void lose_data() {
+        const std::uint64_t side = one_of({wrong_, wrong_, wrong_, right()});
+        const Time time = moment();
+        const Time down = kTick * 100 + slots(0, 4);
+        const FaultKind kind = pick({kLoseData, kLoseData, kRestoreData, kRestoreData, kDiskLost});
+        add(kind, side, time - down, down, kind == kRestoreData ? one_of({8, 24, 48}) : 0);
+        if (chance(50)) add(pick({kNodeDown, kKill}), kBothSides - side, time - down, kRestOfRun);
+    }
+
+    // The operator may stop the wrong node first. Afterwards, the right side may fail or move to the invalid branch.
+    void accept_valid_branch() {
+        const Time time = note(std::max(arrival_ + slots(10, 16), justified_ - slots(0, 6)));
+        scenario.actions.push_back({ActionKind::kAcceptBranch, right() - 1, time});
+        if (chance(50)) add(kNodeDown, wrong_, time - slots(0, 2), chance(60) ? kRestOfRun : slots(3, 8));
+        const Time later = note(time + kSlotTime + slots(0, 6));
+        const std::uint64_t kind = between(0, 9);
+        if (kind < 5) add(kOtherBranch, right(), later, kRestOfRun);
+        if (kind == 0) sync_from_checkpoint(right(), later - kSlotTime, later);
+        if (kind == 4 || kind == 5) restart_instance(one_of({1, 2}), note(later + slots(1, 4)));
+        if (kind == 6) add(pick({kNodeDown, kKill}), right(), later, kRestOfRun);
+        if (kind == 3 || kind == 7) add(kLoseData, right(), later - kSlotTime / 2, kSlotTime);
+    }
+
     void draw_disturbance() {
         const std::uint64_t side = one_of({wrong_, wrong_, wrong_, right(), right(), kBothSides});
         const Time time = chance(30) ? note(arrival_ + slots(0, 5)) : moment();
@@ -185,6 +212,7 @@ public:
         const Time new_source = start_of((turn % kRows.size() == kSyncRow ? 5 : one_of({3, 3, 4})) * scenario.epoch_slots());
         draw_fault(turn % kRows.size(), new_source);
         for (std::uint64_t count = one_of({0, 1, 1, 2}); count > 0; --count) draw_fault(between(0, kRows.size()), new_source);
+        scenario.own_seats = chance(25) ? 33 : 0;
         return finish(std::string{kRows.at(turn % kRows.size())} + ", " + std::to_string(scenario.participation) + " % online",
                       new_source + 6 * kSlotTime);
     }

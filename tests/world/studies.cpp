@@ -5,6 +5,7 @@
 
 #include "tests/world/spare_study.hpp"
 #include "tests/world/split_studies.hpp"
+#include "tests/world/witness_study.hpp"
 
 namespace holdfast::world {
 
@@ -134,6 +135,7 @@ std::optional<Study> find_study(std::string_view name) {
     if (name == "late-node") return late_node_study();
     if (name == "day") return day_study();
     if (name == "jitter") return jitter_study();
+    if (name == "wrong-witness") return wrong_witness_study();
     if (name == "spare-client") return spare_client_study();
     return std::nullopt;
 }

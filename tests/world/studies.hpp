@@ -22,6 +22,7 @@ struct RunFigures {
     std::uint64_t moves{0};          // of duty
     std::uint64_t seconds{0};        // from the first fault to the first move; 0 without either
     std::uint64_t hold_reported{0};  // 0 or 1
+    std::uint64_t lost_at_end{0};    // attestations of the last epoch, unless a fault of the scenario must stop them
     // A lockout sets one of these to 1: see LockoutLimit.
     std::uint64_t large_branch{0};
     std::uint64_t low_participation{0};
@@ -53,10 +54,11 @@ struct Study {
     std::string counted_violation{};
     // Violations of these properties are printed and counted, but do not fail the study.
     std::vector<std::string> noted_properties{};
-    bool counts_limits{false};  // its table has the lockouts by accepted limit
+    bool judges_only_safety{false};  // its table has the attestations that are lost at the end
+    bool counts_limits{false};       // its table has the lockouts by accepted limit
 };
 
-// "splits", "split-limits", "orphans", "ordinary-faults", "late-node", "day", "jitter" or "spare-client".
+// "splits", "split-limits", "orphans", "ordinary-faults", "late-node", "day", "jitter", "wrong-witness" or "spare-client".
 [[nodiscard]] std::optional<Study> find_study(std::string_view name);
 
 }  // namespace holdfast::world

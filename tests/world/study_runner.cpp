@@ -50,10 +50,15 @@ constexpr std::array<StudyColumn, 8> kSpareColumns{{{"imported", &RunFigures::im
                                                     {"avoidable", &RunFigures::avoidable},
                                                     {"other_conflicts", &RunFigures::other_conflicts},
                                                     {"plain_conflicts", &RunFigures::plain_conflicts}}};
+constexpr std::array<StudyColumn, 4> kWitnessColumns{{{"locked_out", &RunFigures::locked_out},
+                                                      {"due", &RunFigures::due},
+                                                      {"lost", &RunFigures::lost},
+                                                      {"lost_at_end", &RunFigures::lost_at_end}}};
 using StudyColumns = std::span<const StudyColumn>;
 
 StudyColumns columns_of(const Study& study) {
     if (study.counts_limits) return kLimitColumns;
+    if (study.judges_only_safety) return kWitnessColumns;
     return study.runs.front().scenario.has_spare_client() ? StudyColumns{kSpareColumns} : kStudyColumns;
 }
 
@@ -81,6 +86,17 @@ RunFigures spare_figures(const Timeline& timeline) {
             .plain_conflicts = keys.plain.size()};
 }
 
+std::uint64_t count_lost_at_end(const Scenario& scenario, const Recording& recording) {
+    const auto must_stop = [](const Fault& fault) {
+        using enum FaultKind;
+        return fault.splits_chain() || fault.kind == kHalt || fault.kind == kFalseSlashing || fault.kind == kSecondSigner;
+    };
+    if (std::ranges::any_of(scenario.faults, must_stop)) return 0;
+    return static_cast<std::uint64_t>(std::ranges::count_if(recording.duties, [&](const Recording::Duty& duty) {
+        return !duty.proposal && !duty.done && duty.slot + scenario.epoch_slots() >= scenario.end_slot();
+    }));
+}
+
 RunFigures figures_of(const Scenario& scenario, const Recording& recording) {
     const Timeline timeline{scenario, recording};
     if (scenario.has_spare_client()) return spare_figures(timeline);
@@ -97,6 +113,7 @@ RunFigures figures_of(const Scenario& scenario, const Recording& recording) {
             run.seconds = static_cast<std::uint64_t>(std::chrono::ceil<std::chrono::seconds>(change.time - from).count());
     }
     for (const Lockout& lockout : find_lockouts(timeline)) count_of(lockout.limit, run) = 1;
+    run.lost_at_end = count_lost_at_end(scenario, recording);
     run.hold_reported = std::ranges::any_of(recording.notifications, reports_hold) ? 1 : 0;
     return run;
 }
@@ -185,6 +202,7 @@ bool run_study(const Study& study, const Campaign& campaign, std::ostream& out) 
         const bool crashed = words.fail();
         std::string violation;
         std::getline(words >> std::ws, violation);
+        if (study.judges_only_safety && !violation.starts_with("safe") && !violation.starts_with("world")) violation.clear();
         const bool is_noted = std::ranges::count(study.noted_properties, violation.substr(0, violation.find(':'))) != 0;
         if (is_noted) out << "NOTED " << text << "\n    " << result->second << std::endl;
         noted += is_noted ? 1U : 0U;

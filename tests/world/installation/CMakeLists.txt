@@ -17,6 +17,6 @@ target_sources(holdfast_world_hosts PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/packaged
 
 holdfast_module(world_installation
     SOURCES actions.cpp approval_faults.cpp configuration.cpp conflict_probe.cpp copies.cpp data_faults.cpp
-            false_reports.cpp forbidden_requests.cpp installation.cpp key_plan.cpp key_procedures.cpp pair_procedures.cpp
+            false_reports.cpp false_responses.cpp forbidden_requests.cpp installation.cpp key_plan.cpp key_procedures.cpp pair_procedures.cpp
             protector_procedures.cpp remote_signers.cpp restart_check.cpp spare_client.cpp
     LINKS world_hosts)

@@ -3,6 +3,7 @@
 #include <span>
 
 #include "shared/base/json_tree.hpp"
+#include "simulator/simulation.hpp"
 
 namespace holdfast::world {
 
@@ -65,6 +66,18 @@ Task<void> resume_failover(Installation& installation, std::size_t at) {
     if (!is_pair(installation.scenario) || !installation.hosts.instances[at].running()) co_return;
     const OpenAct act{installation.world, Act::Kind::kResume, bit_of(at)};
     const std::string command = "resume";
+    const Shell::Output output = co_await command_instance(installation, at, command);
+    act.finish(output.ok());
+}
+
+Task<void> accept_valid_branch(Installation& installation, std::size_t at) {
+    const auto is_valid = [&](std::size_t node) {
+        return installation.world.chain().simulation().node(node).head().branch == 0;
+    };
+    if (!installation.hosts.instances[at].running() || !std::ranges::all_of(installation.scenario.nodes_of(at), is_valid))
+        co_return;
+    const OpenAct act{installation.world, Act::Kind::kAcceptBranch, bit_of(at)};
+    const std::string command = "accept-branch";
     const Shell::Output output = co_await command_instance(installation, at, command);
     act.finish(output.ok());
 }
