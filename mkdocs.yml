@@ -19,6 +19,7 @@ nav:
       - start/setup.md
       - start/single-service.md
       - start/containers.md
+      - develop/simulator.md
   - Operate:
       - operate/pair.md
       - operate/keys.md
@@ -72,18 +73,4 @@ nav:
       - reference/packages.md
       - reference/ports-files.md
       - reference/compatibility.md
-  - Develop:
-      - develop/architecture.md
-      - develop/extending.md
-      - develop/audit.md
-      - develop/slashing-protection-rules.md
-      - develop/failover-rules.md
-      - develop/chain-split-rules.md
-      - develop/dependencies.md
-      - develop/beacon-clients.md
-      - develop/simulator.md
-      - develop/testing.md
-      - develop/models.md
-      - develop/test-data.md
-      - develop/releasing.md
-      - develop/results.md
+  - Results: results.md

@@ -1,4 +1,4 @@
-# All dependencies except blst come from the distribution. docs/develop/dependencies.md explains each one.
+# All dependencies except blst come from the distribution. cmake/README.md explains each one.
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
 find_package(Boost 1.81 REQUIRED CONFIG)

@@ -1,4 +1,4 @@
-# The folders are layers: docs/develop/architecture.md. Two modules compile faster than one for each.
+# The folders are layers: instance/README.md. Two modules compile faster than one for each.
 holdfast_module(instance_services
     SOURCES alarms/alarm_values.cpp alarms/fee_recipient_changes.cpp
         earnings/attestation_income.cpp earnings/database_thread.cpp earnings/duty_miss.cpp earnings/earnings.cpp

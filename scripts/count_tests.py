@@ -11,12 +11,13 @@ import sys
 import xml.etree.ElementTree
 
 Counts = collections.namedtuple("Counts", "passed failed skipped")  # passed: a number; the others: names
-DATA_PAGE = pathlib.Path(__file__).resolve().parents[1] / "docs" / "develop" / "test-data.md"
+DATA_PAGE = pathlib.Path(__file__).resolve().parents[1] / "tests" / "README.md"
 
 
 def missing_data(folder):
     """(directory, origin) of each documented data set that is not in the folder."""
-    documented = re.findall(r"^\| `([^`]+)` \| (.*?) \|", DATA_PAGE.read_text(), re.M)
+    section = DATA_PAGE.read_text().partition("\n## External data\n")[2].partition("\n## ")[0]
+    documented = re.findall(r"^\| `([^`]+)` \| (.*?) \|", section, re.M)
     return [(name, origin) for name, origin in documented if not (folder / name).is_dir()]
 
 
@@ -74,7 +75,7 @@ def main():
     if counts.skipped and "HOLDFAST_SHARED" in os.environ:
         folder = pathlib.Path(os.environ["HOLDFAST_SHARED"])
         for name, origin in missing_data(folder):
-            print(f"missing data: {folder / name}: {origin} (see docs/develop/test-data.md)")
+            print(f"missing data: {folder / name}: {origin} (see tests/README.md)")
     for name in counts.failed:
         print(f"failed: {name}")
     print(f"{counts.passed} passed, {len(counts.failed)} failed, {len(counts.skipped)} skipped")

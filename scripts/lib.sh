@@ -8,7 +8,7 @@ HOLDFAST_ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 if grep -qx 'VERSION_ID="12"' /etc/os-release; then HOLDFAST_BOOST=libboost1.81-dev; else HOLDFAST_BOOST=libboost-dev; fi
 # Warnings are errors only with Debian's libraries, which the tests use.
 if grep -qx 'ID=debian' /etc/os-release; then HOLDFAST_CMAKE_OPTIONS=(); else HOLDFAST_CMAKE_OPTIONS=(-DCMAKE_COMPILE_WARNING_AS_ERROR=OFF); fi
-# Packages for building and testing. docs/develop/dependencies.md explains each library.
+# Packages for building and testing. cmake/README.md explains each library.
 HOLDFAST_PACKAGES=(
     libc6-dev binutils ninja-build ccache mold pkg-config git ca-certificates openssl sqlite3
     "$HOLDFAST_BOOST" libcurl4-openssl-dev libjsoncpp-dev libsecp256k1-dev libsimdjson-dev libsqlite3-dev libsystemd-dev libspdlog-dev libssl-dev

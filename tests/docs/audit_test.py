@@ -5,7 +5,7 @@ import re
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGE = (ROOT / "docs/develop/audit.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "shared/validator/safety/README.md").read_text(encoding="utf-8")
 PRODUCT = ("cli", "distributed", "healthcheck", "instance", "primary", "protector", "secondary", "shared", "signer", "simulator",
            "stakewise")
 # A file that matches issues an approval, reads the approved message, or applies a rule of the quorum.
@@ -47,6 +47,7 @@ class AuditGuide(unittest.TestCase):
 
 class OtherGuides(unittest.TestCase):
     def test_every_path_exists(self) -> None:
-        for name in ("architecture", "dependencies", "extending"):
-            paths = paths_in((ROOT / "docs/develop" / f"{name}.md").read_text(encoding="utf-8"))
+        for name in ("cmake", "distributed", "instance", "instance/config", "shared/beacon", "shared/ethereum", "shared/health",
+                     "shared/net"):
+            paths = paths_in((ROOT / name / "README.md").read_text(encoding="utf-8"))
             self.assertEqual([], sorted(path for path in paths if not (ROOT / path).exists()), name)

@@ -1,6 +1,7 @@
 """The command reference is current, and the guides and help examples use only commands and options that exist."""
 import os
 import pathlib
+import re
 import subprocess
 import unittest
 from unittest import mock
@@ -54,7 +55,8 @@ class Commands(unittest.TestCase):
                               for problem in self.problems(shell_lines.help_examples(command.notes))])
 
     def test_commands_in_the_manual_are_valid(self):
-        pages = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
+        guides = re.findall(r"\]\(([\w/]+/README\.md)\)", (ROOT / "CONTRIBUTING.md").read_text())
+        pages = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md")), *(ROOT / guide for guide in sorted(set(guides)))]
         blocks = [(page.relative_to(ROOT), block) for page in pages for block in shell_lines.shell_blocks(page.read_text())]
         self.assertGreater(sum(len(list(shell_lines.invocations(block))) for _, block in blocks), 50)
         self.assertEqual([], [f"{page}: {problem}" for page, block in blocks for problem in self.problems(block)])

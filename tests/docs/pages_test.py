@@ -93,6 +93,25 @@ class Pages(unittest.TestCase):
                               for path in PAGE_PATH.findall(file.read_text(errors="replace"))
                               if path not in INSTALLED and not (ROOT / "docs" / path).is_file()])
 
+    def test_readme_paths_exist(self) -> None:
+        """The manual and the sources name the guides beside the code by their paths."""
+        folders = "|".join(path.name for path in ROOT.iterdir() if path.is_dir())
+        named = re.compile(rf"(?<![\w/.-])(?:{folders})/(?:\w+/)*README\.md")
+        self.assertEqual([], [f"{file.relative_to(ROOT)}: {path}" for file in tracked() if file.suffix != ".md"
+                              for path in named.findall(file.read_text(errors="replace")) if not (ROOT / path).is_file()])
+        self.assertEqual([], [f"{page.relative_to(ROOT)}: {path}" for page in PAGES
+                              for path in re.findall(r"`([\w/]+/README\.md)`", page.read_text()) if not (ROOT / path).is_file()])
+
+    def test_contributing_links_to_every_guide_beside_the_code(self) -> None:
+        linked = set(re.findall(r"\]\(([^)#]+)", (ROOT / "CONTRIBUTING.md").read_text()))
+        self.assertEqual(set(), {page.relative_to(ROOT).as_posix() for page in tracked("*/README.md")} - linked)
+
+    def test_the_manual_links_only_to_itself(self) -> None:
+        """The packages install it without the source tree."""
+        self.assertEqual([], [f"{page.relative_to(ROOT)}: {path}" for page in tracked("docs/*.md")
+                              for path in re.findall(r"\]\((?!\w+:)([^)#\s]+)", prose(page))
+                              if ROOT / "docs" not in (page.parent / path).resolve().parents])
+
     def test_guides_contain_no_development_details(self):
         self.assertTrue(GUIDES)
         self.assertEqual([], [f"{page.relative_to(ROOT)}: {found}" for page in GUIDES

@@ -1,5 +1,5 @@
 """A pair runs through the simulator's historical incidents on the mainnet profile, and the instance on duty is killed near the end.
-docs/develop/simulator.md describes the incidents and the pass conditions."""
+simulator/README.md describes the incidents and the pass conditions."""
 import itertools
 
 from harness import http_json

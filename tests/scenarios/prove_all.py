@@ -21,7 +21,7 @@ from .catalog import PROOFS, Proof
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = ROOT / "tests" / "results.md"
-MANUAL_PAGE = ROOT / "docs" / "develop" / "results.md"  # the few figures that users need
+MANUAL_PAGE = ROOT / "docs" / "results.md"  # the few figures that users need
 
 
 @dataclasses.dataclass(frozen=True)
@@ -38,7 +38,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--full", action="store_true", help="run each test at its default length, which takes many hours")
     parser.add_argument("--list", action="store_true", help="show what would run and what is missing, and exit")
     parser.add_argument("--page", type=pathlib.Path, metavar="FILE",
-                        help="default: docs/develop/results.md if that has the test's section, otherwise tests/results.md")
+                        help="default: docs/results.md if that has the test's section, otherwise tests/results.md")
     parser.add_argument("--logs", type=pathlib.Path, default=ROOT / "build" / "proofs", metavar="DIR", help="default: build/proofs")
     options = parser.parse_args()
     options.extra = {name: shlex.split(words) for name, words in options.extra}

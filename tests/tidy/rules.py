@@ -2,7 +2,7 @@
 import functools
 import re
 
-# The pair, from the bottom up (docs/develop/architecture.md). A folder may use only those listed before it, and so no product.
+# The pair, from the bottom up (instance/README.md). A folder may use only those listed before it, and so no product.
 INSTANCE = [f"instance/{layer}" for layer in ("process", "notify", "config", "nodes", "alarms", "keymanager", "signing", "failover",
                                               "registry", "earnings", "validators", "monitoring", "program")]
 FOLDERS = ["shared/base", "shared/storage", "shared/net", "shared/page", "shared/health", "shared/ethereum", "shared/beacon",

@@ -1,5 +1,5 @@
 """Builds a release from one commit, for amd64 and arm64: packages for Debian 12, portable tarballs and container images,
-with checksums and lists of third-party libraries. docs/develop/releasing.md describes the files.
+with checksums and lists of third-party libraries. packaging/README.md describes the files.
 
 Run it as root on Debian 12. Each architecture is compiled once. The build directories are kept in
 ~/.cache/holdfast/release, so an interrupted run resumes.

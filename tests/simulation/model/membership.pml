@@ -1,5 +1,5 @@
 // Spin model of membership changes (shared/protection/membership_change.hpp) for one validator and one target. One client proposes A and
-// another proposes B. check.py runs the model, and docs/develop/models.md describes the results.
+// another proposes B. check.py runs the model, and tests/simulation/README.md describes the results.
 //
 // There are three or four protectors, and the cluster files that small changes lead to. Two independent operators may start any protector
 // with any of these files at any time. Protectors query each other one by one, in any order, or never.

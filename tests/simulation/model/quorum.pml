@@ -1,5 +1,5 @@
 // The quorum as Spin sees it: verdict, generation, adoption, rejoin and stale memories for one validator. check.py beside this
-// file runs it; docs/develop/models.md says what it shows.
+// file runs it; tests/simulation/README.md says what it shows.
 //
 // Two instances believe to be on duty. The old one (generation 1) proposes message OLD for every target, the successor
 // (generation 2) proposes OWN, or what it adopts. OWN has an older source, so that OWN for a target surrounds OLD for a lower one.
