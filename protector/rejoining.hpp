@@ -24,7 +24,7 @@ public:
               bool without_majority = false);
 
     // Two slots: what the lost memory said yes to may still be on its way to the others, and no client counts answers to a
-    // request for longer than a slot (docs/develop/models.md). To be called before run().
+    // request for longer than a slot (tests/simulation/README.md). To be called before run().
     Task<void> wait_for_requests_in_flight();
     // Returns when the plan stands, or with kRefused (a wrong clock, a cluster of one). Says every few seconds who is missing.
     Task<Result<protection::RejoinPlan>> run();

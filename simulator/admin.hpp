@@ -1,5 +1,5 @@
 // The admin interface of the simulation: status, score, arrivals; faults, restarts, orders to the chain.
-// docs/develop/simulator.md.
+// simulator/README.md.
 #pragma once
 
 #include <cstdint>

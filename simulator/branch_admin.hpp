@@ -1,4 +1,4 @@
-// JSON of the admin API's branch routes. docs/develop/simulator.md lists the fields.
+// JSON of the admin API's branch routes. simulator/README.md lists the fields.
 #pragma once
 
 #include <json/value.h>

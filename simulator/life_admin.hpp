@@ -1,4 +1,4 @@
-// The admin API's route for a validator's life cycle. docs/develop/simulator.md lists the fields.
+// The admin API's route for a validator's life cycle. simulator/README.md lists the fields.
 #pragma once
 
 #include <json/value.h>

@@ -1,4 +1,4 @@
-// holdfast-sim: a simulated beacon chain. docs/develop/simulator.md.
+// holdfast-sim: a simulated beacon chain. simulator/README.md.
 #include <algorithm>
 #include <string>
 #include <thread>

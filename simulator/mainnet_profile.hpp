@@ -1,4 +1,4 @@
-// The sizes and timings of `holdfast-sim --profile mainnet`. docs/develop/simulator.md lists the values and their sources.
+// The sizes and timings of `holdfast-sim --profile mainnet`. simulator/README.md lists the values and their sources.
 // Pure: results depend only on the seed and the arguments. Times are those of 12 s slots, scaled to config.slot_ms.
 #pragma once
 

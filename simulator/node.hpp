@@ -1,5 +1,5 @@
 // One simulated beacon node: a view on the chain, the faults it has been given, and the Beacon API on a port of its own.
-// Shapes and errors are those of Prysm v7.1 (../../docs/develop/simulator.md lists the calls). Used on the I/O thread only.
+// Shapes and errors are those of Prysm v7.1 (simulator/README.md lists the calls). Used on the I/O thread only.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Differences between consensus clients, according to their source code. docs/develop/beacon-clients.md ("Client differences")
+// Differences between consensus clients, according to their source code. shared/beacon/README.md ("Client differences")
 // describes them.
 #include "simulator/quirks.hpp"
 

@@ -24,7 +24,7 @@ struct RuleRow {
     std::string_view name;
     Step step;
 };
-// One row for each reason, in their order. The table in docs/develop/failover-rules.md has the same rows.
+// One row for each reason, in their order. The table in healthcheck/pair/README.md has the same rows.
 [[nodiscard]] std::span<const RuleRow> rule_rows();
 [[nodiscard]] Step step_of(Reason reason);
 

@@ -1,4 +1,4 @@
-// Loads an instance's keys and assembles its signer stack. Each caller enters at its own layer; docs/develop/architecture.md
+// Loads an instance's keys and assembles its signer stack. Each caller enters at its own layer; instance/README.md
 // has the table of the guards that apply.
 //
 //   duties            validator::SigningGuard, then

@@ -619,7 +619,7 @@ Task<Result<ethereum::PayloadAttestationData>> HttpBeaconNode::payload_attestati
     const std::string by_path = call + "/" + to_string(slot);
     std::string path = payload_by_path_ ? by_path : by_query;
     Result<net::HttpResponse> response = co_await ask_either(path, deadline);
-    // Lighthouse and Prysm may expect the slot in the path (docs/develop/beacon-clients.md, "Gloas").
+    // Lighthouse and Prysm may expect the slot in the path (shared/beacon/README.md, "Gloas").
     if (!response && response.error().code == ErrorCode::kNotFound) {
         path = payload_by_path_ ? by_query : by_path;
         Result<net::HttpResponse> other = co_await ask_either(path, deadline);

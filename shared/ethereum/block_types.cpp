@@ -82,7 +82,7 @@ TypePtr payload_attestation_data() {
 
 // Otherwise a new fork would silently get the types of Gloas, and its messages would be signed with wrong roots.
 static_assert(static_cast<int>(ForkName::kGloas) + 1 == static_cast<int>(ForkName::kUnknown),
-              "Define the new fork's types in Maker, and then name that fork here. See docs/develop/extending.md.");
+              "Define the new fork's types in Maker, and then name that fork here. See shared/ethereum/README.md.");
 
 // What is made in a fork's own way. From Gloas on lists have no limit of their own, and many containers are progressive.
 class Maker {

@@ -1,4 +1,4 @@
-// Limits that all listeners share (docs/develop/architecture.md). Streams, long polls and slow requests each get a part of a
+// Limits that all listeners share (shared/net/README.md). Streams, long polls and slow requests each get a part of a
 // listener's connections, so that none of them can crowd out ordinary requests.
 #pragma once
 

@@ -1,6 +1,6 @@
-// Missing history is a record (invariant S1 in docs/develop/audit.md). No message beyond latest_approvable() is ever approved,
-// or signed by a correct client. So when records may have been lost, or a key comes from elsewhere, the Bound of that moment
-// covers every unknown message: none of them can be repeated or surrounded. Pure.
+// Missing history is a record (invariant S1 in shared/validator/safety/README.md). No message beyond latest_approvable() is
+// ever approved, or signed by a correct client. So when records may have been lost, or a key comes from elsewhere, the Bound of
+// that moment covers every unknown message: none of them can be repeated or surrounded. Pure.
 //
 // A protector keeps two bounds for all keys. Its loss bound stands for records that are known to be gone. Its restart bound
 // stands for a database that is probably intact, so its source is waived for an instance that follows a live chain.

@@ -1,5 +1,5 @@
 // The rules by which an instance decides whether a key may sign, and with which settings. See shared/base/rule_switch.hpp, and
-// docs/develop/audit.md for the invariants. The protectors' rules are in shared/protection/rules.hpp.
+// shared/validator/safety/README.md for the invariants. The protectors' rules are in shared/protection/rules.hpp.
 #pragma once
 
 #include <cstdint>

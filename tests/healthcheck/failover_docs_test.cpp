@@ -1,4 +1,4 @@
-// The table in docs/develop/failover-rules.md has the rules of the code, in their order and with their results.
+// The table in healthcheck/pair/README.md has the rules of the code, in their order and with their results.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -13,7 +13,7 @@ namespace {
 
 // The first and the last cell of each row.
 std::vector<std::string> documented_rules() {
-    std::ifstream file{HOLDFAST_SOURCE_DIR "/docs/develop/failover-rules.md"};
+    std::ifstream file{HOLDFAST_SOURCE_DIR "/healthcheck/pair/README.md"};
     std::vector<std::string> rows;
     bool below = false;
     for (std::string line; std::getline(file, line);) {

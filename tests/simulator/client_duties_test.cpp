@@ -1,4 +1,4 @@
-// Client-specific handling of duties, subscriptions, blocks and events: docs/develop/beacon-clients.md, "How the makes
+// Client-specific handling of duties, subscriptions, blocks and events: shared/beacon/README.md, "How the makes
 // answer".
 #include "tests/simulator/consensus_client_fixture.hpp"
 

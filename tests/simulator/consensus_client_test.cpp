@@ -1,4 +1,4 @@
-// Nodes that imitate consensus clients: docs/develop/beacon-clients.md, "Client differences".
+// Nodes that imitate consensus clients: shared/beacon/README.md, "Client differences".
 #include "tests/simulator/consensus_client_fixture.hpp"
 
 namespace holdfast::sim {

@@ -1,6 +1,6 @@
-// One protector's word stops, but never permits (invariant S2 in docs/develop/audit.md). Its halts count at once. Its lifts
-// count only if another protector has them too: protectors learn of lifts only from operators and instances, and from their
-// peers by this same rule (tests/simulation/model/lifts.pml). Pure.
+// One protector's word stops, but never permits (invariant S2 in shared/validator/safety/README.md). Its halts count at once.
+// Its lifts count only if another protector has them too: protectors learn of lifts only from operators and instances, and from
+// their peers by this same rule (tests/simulation/model/lifts.pml). Pure.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // Finds the beacon nodes that would refuse a standby's attestations, by posting an empty list of them. Nothing is signed or
-// gossiped, and neither a node's score nor any decision depends on the result. See docs/develop/beacon-clients.md.
+// gossiped, and neither a node's score nor any decision depends on the result. See shared/beacon/README.md.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// The only signer that duties have. It is the last of the three decisions on a signature (docs/develop/audit.md).
+// The only signer that duties have. It is the last of the three decisions on a signature (shared/validator/safety/README.md).
 #pragma once
 
 #include <functional>

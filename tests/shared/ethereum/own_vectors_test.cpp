@@ -1,6 +1,6 @@
 // Goal: without the official vectors too, what is hashed stays as it is. Method: objects made from seeds, of every type of
 // every fork; their roots are in own_vectors.txt, made when the official vectors and the executable consensus-specs agreed with
-// this code on the same types (docs/develop/architecture.md). Damaged encodings of the same objects are refused, or are other
+// this code on the same types (shared/ethereum/README.md). Damaged encodings of the same objects are refused, or are other
 // objects.
 #include <gtest/gtest.h>
 
