@@ -2,7 +2,7 @@
 import pathlib
 import sys
 
-from . import alerts, commands, metrics, stops
+from . import alerts, checks, commands, metrics, troubleshooting
 from .pages import ROOT, GenerationError, regenerated
 from .site import build_site
 
@@ -14,7 +14,8 @@ def main(arguments: list[str]) -> int:
     try:
         bodies = {commands.PAGE: commands.render(commands.read_commands(pathlib.Path(arguments[0]).resolve())),
                   metrics.PAGE: metrics.render(metrics.read_metrics()),
-                  stops.PAGE: stops.render()}
+                  checks.PAGE: checks.render(),
+                  troubleshooting.PAGE: troubleshooting.render()}
         texts = {page: regenerated(page, body) for page, body in bodies.items()} | {alerts.RULES: alerts.render()}
         for page, text in texts.items():
             if text != page.read_text(encoding="utf-8"):

@@ -1,34 +1,13 @@
-"""Generates the tables of operate/alerts.md. Those of checks and stops come from shared/health/checks.cpp.
-
-`python3 -m manual.stops` regenerates only that page and the alert rules, and needs no programs."""
+"""Generates the table of health checks in reference/http-api.md from shared/health/checks.cpp."""
 import dataclasses
-import sys
 
-from . import alerts, problems
 from .metrics import arguments
-from .pages import ROOT, GenerationError, escape, regenerated, table
+from .pages import ROOT, escape, table
 from .problems import read_rows, value_of
 
-PAGE = ROOT / "docs/operate/alerts.md"
+PAGE = ROOT / "docs/reference/http-api.md"
 SOURCE = ROOT / "shared/health/checks.cpp"
 CLASSES = {"kUnable": "unable", "kSafetyStop": "safety stop"}
-ABOUT_CHECKS = """\
-A failing check is reported as a [problem](#problems), which has the action. A check's
-[class](../concepts/failover.md#what-moves-duty) determines whether duty moves. "503" marks the checks that make
-`/healthz` fail. A degraded instance stays ready, so `/readyz` can be 200 meanwhile. `protectors` is a safety stop if a quorum
-responds but refuses attestations."""
-ABOUT_STOPS = """\
-Signing stops only in the following ways. A stop that may need an operator is critical in alerts and notifications.
-
-- One of these [health checks](#health-checks) fails: {checks}. Its [problem](#problems) says how the stop ends.
-- An instance refuses to start (`start_failed`), because its settings, Keymanager data, required slashing-protection data or the
-  other instance's disabled keys cannot be read, and there is no valid copy.
-- The protectors' records may be incomplete (`below_floor`) after an import, a lift, a new key, a new protector database, or a
-  protector start that too few peers confirm. Signing resumes in the next epoch. Refusals in a third epoch count as lost
-  attestations, and raise [HoldfastDutiesMissed](#holdfastdutiesmissed).
-- A key waits for the doppelganger check, because it is new, was lifted or has not signed for 32 epochs, the machine may be a
-  clone, or the recent blocks cannot be checked. It signs after two to three epochs without a sign of another signer. A longer
-  wait raises [HoldfastValidatorsHeldBack](#holdfastvalidatorsheldback)."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -63,15 +42,5 @@ def read_checks() -> list[Check]:
 
 
 def render() -> str:
-    checks = table(["Check", "Class", "Passes when"], (
-        [f"`{check.name}`", check.effect, escape(check.passes)] for check in read_checks()))
-    stops = ABOUT_STOPS.format(checks=", ".join(f"`{check.name}`" for check in read_checks() if check.stops))
-    return f"{problems.render()}\n\n## Health checks\n\n{ABOUT_CHECKS}\n\n{checks}\n\n## Stops\n\n{stops}"
-
-
-if __name__ == "__main__":
-    try:
-        PAGE.write_text(regenerated(PAGE, render()), encoding="utf-8")
-        alerts.RULES.write_text(alerts.render(), encoding="utf-8")
-    except GenerationError as error:
-        sys.exit(str(error))
+    return table(["Check", "Class", "Can stop signing", "Passes when"], (
+        [f"`{check.name}`", check.effect, "yes" if check.stops else "no", escape(check.passes)] for check in read_checks()))

@@ -1,14 +1,16 @@
-"""Generates the table of problems in operate/alerts.md from shared/health/problems.cpp."""
+"""Reads the problems from shared/health/problems.cpp, and renders each as a row of the list in operate/alerts.md."""
 import dataclasses
 import re
+from collections.abc import Mapping
 
 from .metrics import STRING, arguments, string_value
-from .pages import ROOT, GenerationError, capitalize, escape, table
+from .pages import ROOT, GenerationError, capitalize, escape
 
 SOURCE = ROOT / "shared/health/problems.cpp"
 HEADER = SOURCE.with_suffix(".hpp")
 EFFECTS = {"kNone": "none", "kNoSpare": "no spare", "kSomeLost": "some lost", "kUnknown": "unknown", "kStopped": "all stopped"}
 PLACEHOLDERS = {"machine": "MACHINE", "subject": "NAME", "value": "…"}
+COLUMNS = ["Code", "You read", "Action", "Effect", "Check", "Notification"]
 SECONDS = {"s": 1, "min": 60, "h": 3600}
 
 
@@ -78,16 +80,14 @@ def delay_text(seconds: int) -> str:
     return f"{seconds // 60} min" if seconds >= 60 and seconds % 60 == 0 else f"{seconds} s"
 
 
-def alert_link(alert: str) -> str:
-    return f"[{alert}](#{alert.lower()})"
+def notification_text(problem: Problem) -> str:
+    if not problem.event:
+        return f"none; alert after {delay_text(problem.delay)}" if problem.alert and problem.delay else "–"
+    return f"`{problem.event}`" + (f" after {delay_text(problem.delay)}" if problem.delay else "")
 
 
-def cells_of(problem: Problem) -> list[str]:
+def cells_of(problem: Problem, check_names: Mapping[str, str]) -> list[str]:
+    """The cells of COLUMNS. `check_names` has the name of each value of Check."""
     return [f"`{problem.name}`", readable(problem.sentence), readable(problem.action) or "–",
             EFFECTS[problem.effect] + ("; critical" if problem.urgency == "kCritical" else ""),
-            delay_text(problem.delay) if problem.event or problem.alert else "–",
-            f"`{problem.event}`" if problem.event else "–", alert_link(problem.alert) if problem.alert else "–"]
-
-
-def render() -> str:
-    return table(["Code", "You read", "Action", "Effect", "Delay", "Event", "Alert"], map(cells_of, read_problems()))
+            f"`{check_names[problem.check]}`" if problem.check else "–", notification_text(problem)]

@@ -9,7 +9,7 @@ from typing import Any
 
 import yaml
 from harness.alert_rules import PROMTOOL, RULES, run_promtool
-from manual import alerts, problems, stops
+from manual import alerts, checks, problems, troubleshooting
 from manual.pages import GenerationError, regenerated
 
 
@@ -27,9 +27,19 @@ def problem_alerts() -> set[str]:
 
 
 class Table(unittest.TestCase):
-    def test_the_page_is_current(self) -> None:
-        self.assertTrue(stops.PAGE.read_text(encoding="utf-8") == regenerated(stops.PAGE, stops.render()),
-                        "run scripts/docs")
+    def test_the_pages_are_current(self) -> None:
+        for page, body in ((troubleshooting.PAGE, troubleshooting.render()), (checks.PAGE, checks.render())):
+            self.assertTrue(page.read_text(encoding="utf-8") == regenerated(page, body), "run scripts/docs")
+
+    def test_each_problem_is_listed_once_under_its_alert(self) -> None:
+        listed = [(code, heading) for heading, text in re.findall(r"(?ms)^### (.*?)$(.*?)(?=^#|\Z)", troubleshooting.render())
+                  for code in re.findall(r"(?m)^\| `(\w+)` \|", text)]
+        self.assertCountEqual([(one.name, one.alert or troubleshooting.NO_ALERT) for one in problems.read_problems()], listed)
+
+    def test_the_list_has_the_severities_of_the_rules(self) -> None:
+        lesser = {rule["alert"] for rule in alert_rules() if rule["labels"]["severity"] != "critical"}
+        self.assertEqual({rule["alert"]: "Warning" if rule["alert"] in lesser else "Critical" for rule in alert_rules()},
+                         troubleshooting.read_severities(RULES.read_text(encoding="utf-8")))
 
     def test_the_rules_are_current(self) -> None:
         self.assertTrue(RULES.read_text(encoding="utf-8") == alerts.render(), "run scripts/docs")
@@ -38,17 +48,17 @@ class Table(unittest.TestCase):
     def test_every_stop_has_a_check_and_an_alert(self) -> None:
         # A check's first problem is what its failure means by default.
         default_alerts = {problem.check: problem.alert for problem in reversed(problems.read_problems())}
-        for check in stops.read_checks():
+        for check in checks.read_checks():
             # Only a difference that prevents a takeover is a stop, and that problem is critical.
             if check.stops and check.name != "configuration":
                 self.assertIn(default_alerts[check.id], critical_alerts(), check.name)
 
     def test_every_check_that_stops_signing_is_marked(self) -> None:
-        unmarked = [check for check in stops.read_checks() if not check.stops]
+        unmarked = [check for check in checks.read_checks() if not check.stops]
         self.assertEqual([], [check.name for check in unmarked if check.impact in ("kUnable", "kSafetyStop")])
 
     def test_every_check_has_a_problem_with_an_alert(self) -> None:
-        self.assertLessEqual({check.id for check in stops.read_checks()},
+        self.assertLessEqual({check.id for check in checks.read_checks()},
                              {problem.check for problem in problems.read_problems() if problem.alert})
 
     def test_the_rules_select_exactly_the_alerts_of_the_problems(self) -> None:
@@ -64,8 +74,11 @@ class Table(unittest.TestCase):
                                .causes = {kNode, kClock}, .delay = 2min, .sentence = "{subject} on {machine} " "is down{value}",
                                .action = "Open http://a, or b.",}"""
         row = problems.read_defaults() | problems.read_rows(source, "ProblemRow")[0]
-        self.assertEqual(["`a`", "NAME on MACHINE is down", "Open http://a, or b.", "none", "2 min", "`check`",
-                          "[HoldfastCheckBad](#holdfastcheckbad)"], problems.cells_of(problems.read_problem(row, source)))
+        self.assertEqual(["`a`", "NAME on MACHINE is down", "Open http://a, or b.", "none", "–", "`check` after 2 min"],
+                         problems.cells_of(problems.read_problem(row, source), {}))
+        self.assertEqual("HoldfastCheckBad", problems.read_problem(row, source).alert)
+        checked = problems.read_problem(row | {"check": "Check::kClock"}, source)
+        self.assertEqual("`clock`", problems.cells_of(checked, {"kClock": "clock"})[problems.COLUMNS.index("Check")])
         for unreadable in ({"delay": "kLong"}, {"action": "kAdvice"}):
             with self.subTest(row=unreadable), self.assertRaises(GenerationError):
                 problems.read_problem(row | unreadable, source)
