@@ -73,4 +73,5 @@ nav:
       - reference/packages.md
       - reference/ports-files.md
       - reference/compatibility.md
+      - reference/interfaces.md
   - Results: results.md

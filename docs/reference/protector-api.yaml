@@ -4,7 +4,8 @@ info:
   version: "1"
   description: |
     A protector stores each validator's latest attestation and block, and approves or refuses new ones. A validator client may
-    sign a message that Q of N protectors have approved. protector-api.md has the rules and the application/octet-stream
+    sign a message that Q of N protectors have approved. protector-api.md has the rules, and protector/README.md in the
+    source tree has the application/octet-stream
     layouts.
 
     The transport is mutual TLS, or plain HTTP on loopback, where every role is granted. `x-roles` lists the roles that may
@@ -197,7 +198,7 @@ paths:
     post:
       operationId: beat
       summary: Send a heartbeat
-      description: For instances. Heartbeats are kept in memory only. protector-api.md, "Tags", describes a shorter form.
+      description: For instances. Heartbeats are kept in memory only. protector/README.md, "Tags", describes a shorter form.
       x-roles: [instance]
       x-any-time: true
       parameters:
@@ -882,7 +883,7 @@ paths:
       operationId: exchangePositions
       summary: Exchange positions
       description: >-
-        For protectors. `instance` is the caller's name. A name that is not a peer in this cluster gets 403. protector-api.md,
+        For protectors. `instance` is the caller's name. A name that is not a peer in this cluster gets 403. protector/README.md,
         "Tags", describes a shorter form.
       x-roles: [member]
       x-any-time: true
@@ -1069,7 +1070,7 @@ components:
     Octets:
       type: string
       format: binary
-      description: See the binary encoding in protector-api.md
+      description: See the binary encoding in protector/README.md
     Error:
       type: object
       required: [code, message]

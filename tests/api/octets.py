@@ -1,4 +1,4 @@
-"""The octet-stream forms of docs/reference/protector-api.md, written from that page alone: what it doesn't say is not known here."""
+"""The octet-stream forms of protector/README.md, written from that page alone: what it doesn't say is not known here."""
 import hashlib
 import struct
 from collections import namedtuple

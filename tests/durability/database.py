@@ -1,5 +1,5 @@
 """Reads a protector's database as a stranger would: the table of latest records, then the journal over it, from the layouts that
-docs/reference/protector-api.md gives. Only ever from a copy, so that the reader changes nothing."""
+protector/README.md gives. Only ever from a copy, so that the reader changes nothing."""
 import os
 import shutil
 import sqlite3
