@@ -6,7 +6,7 @@
 #include "shared/protection/wire_parts.hpp"
 
 // Numbers are little-endian, and names are length-prefixed (shared/protection/wire_parts.hpp). This is an on-disk format: an
-// existing group never changes, and a new kind of group gets its own tag. docs/reference/protector-api.md has the table.
+// existing group never changes, and a new kind of group gets its own tag. protector/README.md has the table.
 namespace holdfast::protector::journal {
 
 using protection::OctetReader;

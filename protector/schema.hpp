@@ -1,5 +1,5 @@
 // Whose data a SQLite file is, and in which form: the table `meta`, the schema and its migrations
-// (docs/reference/protector-api.md).
+// (protector/README.md).
 #pragma once
 
 #include <cstdint>

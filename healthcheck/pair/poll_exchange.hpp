@@ -1,5 +1,5 @@
 // Carries a PairReport each way in the headers of GET /healthz, and omits whatever the receiver already has. Requests without
-// these headers get the plain response. docs/reference/http-api.md describes the format. Pure.
+// these headers get the plain response. healthcheck/pair/README.md describes the format. Pure.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// The list of our aggregators that one instance serves to the other: GET /v1/aggregators?epoch=N (docs/reference/http-api.md).
+// The list of our aggregators that one instance serves to the other: GET /v1/aggregators?epoch=N (healthcheck/README.md).
 #pragma once
 
 #include <string>

@@ -7,7 +7,7 @@ namespace holdfast::health {
 
 namespace {
 
-// scripts/manual/stops.py reads these rows, so they hold only literals.
+// scripts/manual/checks.py reads these rows, so they hold only literals.
 constexpr std::array kCheckRows{
     CheckRow{.id = Check::kBeaconNodes,
              .name = "beacon_nodes",

@@ -1,4 +1,4 @@
-// Shortens a request that is repeated all the time, and its response (docs/reference/protector-api.md, "Tags").
+// Shortens a request that is repeated all the time, and its response (protector/README.md, "Tags").
 //
 // A tag is the hash of a sender's name, one request and one response, so it means the same bytes after any restart or restore.
 // The server expands a short request and handles it like any other. It omits the response only if that is equal to the tagged

@@ -1,4 +1,4 @@
-// The octet-stream form of the hot path (docs/reference/protector-api.md has the layouts): requests for verdicts and their
+// The octet-stream form of the hot path (protector/README.md has the layouts): requests for verdicts and their
 // answers, the records of an epoch for adoption, and all records for a rejoin. Little-endian, fixed layout, no copies of keys
 // in answers: verdicts come in the request's order. Parsers are strict: every byte must be there and none may follow;
 // kMalformed otherwise. Counts are checked against the bytes that are there before memory is taken.

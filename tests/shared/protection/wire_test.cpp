@@ -1,4 +1,4 @@
-// Goal: the octet-stream forms are exactly those that docs/reference/protector-api.md lays out, what one side writes the other
+// Goal: the octet-stream forms are exactly those that protector/README.md lays out, what one side writes the other
 // reads, and nothing else is accepted.
 #include "shared/protection/wire.hpp"
 
