@@ -623,6 +623,8 @@ Result<void> Growth::wait_for_last_cluster(const ProtectorClusterView& view, Dur
                 ". No duties are performed until the secondary's protector runs. If that machine is lost, interrupt this "
                 "command and run " +
                 setup_command(layout_, "replace secondary") + ", or " + setup_command(layout_, "grow --cancel");
+        } else if (lost != members.end() && lost->member == member_name(1) && wall_now() - last_seen >= kMachineLostAfter) {
+            missing += ". Do not restart this machine's protector meanwhile: it would wait for the secondary's";
         }
         if (std::exchange(shown, missing) != missing) print_line("Waiting for " + missing);
         if (wall_now() >= give_up) return failure(ErrorCode::kTimeout, "timed out waiting for " + missing);
