@@ -1,4 +1,4 @@
-// Measures how much the history database grows per validator and day on mainnet (docs/reference/earnings.md).
+// Measures how much the history database grows per validator and day on mainnet (instance/earnings/README.md).
 //   holdfast_history_bench FILE VALIDATORS
 #include <cstdio>
 #include <filesystem>

@@ -1,5 +1,5 @@
 // The times of the failover: all configurable, checked against each other and against the slot at start.
-// docs/concepts/failover.md says what each is for.
+// healthcheck/pair/README.md says what each is for.
 #pragma once
 
 #include <cstdint>
