@@ -231,15 +231,23 @@ bool Timeline::resync_may_hold(std::uint64_t slot) const {
 bool Timeline::unreadable_chain_may_hold(std::uint64_t slot) const {
     using enum FaultKind;
     constexpr std::uint64_t kUnreadableMs = 12'000;
+    constexpr std::uint64_t kSlotsUntilLasting = 8;
     const auto holds = [&](std::size_t instance) {
+        const auto is_behind = [&](std::uint64_t at) {
+            return node_fault({kStuck, kSyncing, kOrphan, kDisconnected, kLag}, 1 - instance, at) != nullptr;
+        };
         const auto is_unreadable = [&](std::size_t node) {
             return std::ranges::any_of(scenario.faults, [&](const Fault& fault) {
-                return (fault.kind == kSlowHeaders || fault.kind == kSlowBlocks) && fault.amount >= kUnreadableMs &&
-                       fault.hits(node) && fault.overlaps(start_of(slot), start_of(slot + 1));
+                const bool delays = fault.kind == kSlowHeaders || fault.kind == kSlowBlocks || fault.kind == kSlow;
+                const bool serves_none =
+                    (delays && fault.amount >= kUnreadableMs) || (fault.kind == kNodeErrors && fault.amount >= 100);
+                // After eight slots, the hold lasts until the other node is repaired.
+                const bool lasts = fault.end() > start_of(slot) ||
+                                   (fault.length >= start_of(kSlotsUntilLasting) && is_behind(slot_at(fault.end())));
+                return serves_none && fault.hits(node) && fault.start <= start_of(slot + 1) && lasts;
             });
         };
-        return std::ranges::all_of(scenario.nodes_of(instance), is_unreadable) &&
-               node_fault({kStuck, kSyncing, kOrphan, kDisconnected, kLag}, 1 - instance, slot) != nullptr;
+        return std::ranges::all_of(scenario.nodes_of(instance), is_unreadable) && is_behind(slot);
     };
     return scenario.instances() == kInstances && (holds(0) || holds(1));
 }
