@@ -21,13 +21,17 @@ Task<void> install(Installation& installation) {
     record_act(world, Act::Kind::kImport, 0, keys_in(installation.plan.folder));
     co_await enrol_keys(installation, installation.plan.folder);
     write_settings(installation);
+    // Simulated pools hold only the attestations of keys, so an instance that starts after its attestation was due has nothing
+    // to aggregate. On the mainnet preset, the status would still show that in the first judged slot.
+    const Time into_slot = world.now() % kSlotTime;
+    if (scenario.mainnet != 0) co_await installation.shell.wait(kSlotTime - into_slot);
     for (std::size_t instance = 0; instance < scenario.instances(); ++instance) {
         const std::filesystem::path folder = installation.directory(instance) / "etc/keystores";
         if (scenario.remote_signer == 0) write_keystores(world, installation.plan.folder, folder);
         installation.hosts.instances[instance].start();
     }
-    // After the slot's aggregation, which would fail without the key's attestation: simulated pools hold only those of keys.
-    co_await installation.shell.wait(std::chrono::seconds{7});
+    // After the slot's aggregation, for the same reason.
+    co_await installation.shell.wait(std::chrono::seconds{7} + (scenario.mainnet != 0 ? into_slot : Time{}));
     co_await import_through_api(installation, 0, first_keys(scenario.api_keys), History::kNone);
 }
 
