@@ -62,6 +62,7 @@ INTACT_LARGE = [
 ]
 MUTANTS = [
     ("-DLIFTS -DN=3 -DQ=2 -DFAULTS=0 -DLIAR -DNO_SECOND_PROTECTOR", "lifts: an instance believes one protector"),
+    ("-DLIFTS -DN=3 -DQ=2 -DFAULTS=0 -DNO_PROOF", "lifts: a signature does not count"),
     ("-DLIFTS -DN=3 -DQ=2 -DFAULTS=1 -DLIAR -DNO_SECOND_PEER", "lifts: a rejoin believes one peer"),
     ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_RESEND", "halts: the instance does not resend a halt after a restore"),
     ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_LIFT_RELAY", "halts: the instance does not resend a lift after a restore"),
