@@ -84,14 +84,31 @@ Task<net::Reply> run_command(const std::function<Task<Result<std::string>>(Comma
     co_return command_response(done);
 }
 
-Task<net::Reply> accept_branch(const std::function<Task<Result<std::string>>(std::string)>& accept,
-                               const RoutedRequest& request) {
+HttpResponse offer_response(const Result<BranchOffer>& offer) {
+    if (!offer) return net::make_error(status_of(offer.error().code), offer.error().message);
+    JsonWriter text;
+    text.object([&] {
+        text.member("message", offer.value().message);
+        text.member("head", offer.value().head);
+    });
+    return json_response(200, text.take_line());
+}
+
+Task<net::Reply> accept_branch(const BranchCommands& commands, const RoutedRequest& request) {
+    if (request.message.method == "GET") co_return offer_response(commands.offer());
+    std::string head;
     JsonReader body{request.message.body};
-    body.object([&body](std::string_view) { body.fail("unknown field"); });
+    body.object([&](std::string_view name) {
+        if (name == "head") {
+            head = body.string();
+        } else {
+            body.fail("unknown field");
+        }
+    });
     body.end();
-    if (!body.result()) co_return net::make_error(400, request.path + " expects the body {}");
+    if (!body.result()) co_return net::make_error(400, request.path + R"( expects the body {} or {"head": "..."})");
     std::string by = request.caller();
-    const Result<std::string> done = co_await accept(std::move(by));
+    const Result<std::string> done = co_await commands.accept(std::move(by), std::move(head));
     co_return command_response(done);
 }
 
@@ -220,9 +237,9 @@ void serve_commands(Router& router, std::function<Task<Result<std::string>>(Comm
     router.add(route::kCommands, [run = std::move(run)](const RoutedRequest& request) { return run_command(run, request); });
 }
 
-void serve_accept_branch(Router& router, std::function<Task<Result<std::string>>(std::string)> accept) {
+void serve_accept_branch(Router& router, BranchCommands commands) {
     router.add(route::kAcceptBranch,
-               [accept = std::move(accept)](const RoutedRequest& request) { return accept_branch(accept, request); });
+               [commands = std::move(commands)](const RoutedRequest& request) { return accept_branch(commands, request); });
 }
 
 void serve_beacon_nodes(Router& router, std::function<Task<Result<std::string>>(std::string, std::string)> change) {

@@ -44,9 +44,18 @@ void serve_registry(Router& router, std::function<std::optional<std::string>(con
 void serve_excluded_keys(Router& router, std::function<std::string()> own, std::function<Task<Result<void>>(std::string)> take);
 // `exchange` maps the request's body to the response's.
 void serve_evidence(Router& router, std::function<Result<std::string>(std::string_view)> exchange);
-// `run` and `accept` return a message for the operator.
+// `run` returns a message for the operator.
 void serve_commands(Router& router, std::function<Task<Result<std::string>>(CommandRequest)> run);
-void serve_accept_branch(Router& router, std::function<Task<Result<std::string>>(std::string caller)> accept);
+struct BranchOffer {
+    std::string message;
+    std::string head;
+};
+struct BranchCommands {
+    std::function<Result<BranchOffer>()> offer;
+    // `head` is that of an offer, or empty.
+    std::function<Task<Result<std::string>>(std::string caller, std::string head)> accept;
+};
+void serve_accept_branch(Router& router, BranchCommands commands);
 // `change` returns the response's body.
 void serve_beacon_nodes(Router& router, std::function<Task<Result<std::string>>(std::string body, std::string caller)> change);
 

@@ -55,7 +55,7 @@ inline constexpr Route kExcludedKeys{"GET", "/v1/excluded-keys", Access::kPublic
 inline constexpr Route kPeerExcludedKeys{"POST", "/v1/excluded-keys", Access::kControl, 16 * kMiB};
 inline constexpr Route kEvidence{"POST", "/v1/evidence", Access::kControl, 16 * kMiB};
 inline constexpr Route kCommands{"POST", "/v1/commands", Access::kControl, kSmall};
-inline constexpr Route kAcceptBranch{"POST", "/v1/accept-branch", Access::kControl, kSmall};
+inline constexpr Route kAcceptBranch{"GET, POST", "/v1/accept-branch", Access::kControl, kSmall};
 inline constexpr Route kBeaconNodes{"POST", "/v1/beacon-nodes", Access::kControl, kSmall};
 inline constexpr Route kDrill{"GET", "/v1/drill", Access::kControl, kSmall};
 inline constexpr Route kKeySync{"POST", "/v1/keymanager/letters", Access::kPeer, 8 * kMiB};

@@ -24,6 +24,7 @@ constexpr std::array kRoutes{
     Route{"POST", "/v1/shutdowns", kNoParameter, Call::kShutdowns, kInstances | kMembers, In::kHeader, When::kAlways},
     Route{"GET", "/v1/shutdowns", kNoParameter, Call::kShutdowns, kInstances | kMembers, In::kHeader, When::kAlways},
     Route{"POST", "/v1/sealed-messages", kNoParameter, Call::kSealedMessages, kInstances, In::kNowhere, When::kAlways},
+    Route{"POST", "/v1/split-states", kNoParameter, Call::kSplitStates, kInstances, In::kBody, When::kAlways},
     Route{"POST", "/v1/halts", kNoParameter, Call::kHalt, kInstances | kOperators, In::kBody, When::kVoting},
     Route{"DELETE", "/v1/halts", kNoParameter, Call::kLiftHalt, kOperators, In::kBody, When::kVoting},
     Route{"POST", "/v1/halts/exchange", kNoParameter, Call::kExchangeHalts, kInstances | kOperators, In::kBody, When::kVoting},

@@ -37,6 +37,7 @@ enum class Call : std::uint8_t {
     kComplete,
     kShutdowns,
     kSealedMessages,
+    kSplitStates,
 };
 
 // Roles as bits.

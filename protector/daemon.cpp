@@ -149,12 +149,14 @@ Result<void> Daemon::start(std::optional<protection::RejoinPlan> plan) {
     HOLDFAST_TRY(add_copied_halts(halts, copied_halts_));
     if (const auto noted = note_database(options_.data_directory); !noted) log_warn("{}", noted.error().message);
     membership_.emplace(identity(), *store_, clock_);
+    SplitStateStore split_states;
+    split_states.load({&files_, options_.data_directory});
     MessageStore messages;
     messages.load({&files_, options_.data_directory});
     service_.emplace(Service::Parts{*store_, *membership_, clock_, workers_, metrics_, refusals_, certificates_,
                                     options_.tls.has_value(), [this](const std::string& name) { peers_->called_by(name); },
                                     std::move(disputes), std::move(halts), [this] { return certificate_sync_.tag(); },
-                                    std::move(messages)});
+                                    std::move(messages), std::move(split_states)});
     peers_.emplace(
         Peers::Parts{clock_, *http_, *membership_, refusals_, metrics_,
                      [this](const std::string& url, const std::string& tag) { certificate_sync_.on_tag(url, tag); }});

@@ -78,7 +78,8 @@ std::string Membership::twin() const {
 // can wait for the next decision. A position doesn't say whether its commit was one, and a note that is not on the disk yet may
 // be the one by which an old copy of that member would have been found out.
 Task<void> Membership::note_peer(std::string node, protection::Position position) {
-    if (position <= store_.facts().seen.of(node)) co_return;
+    const protection::Position known = store_.facts().seen.of(node);
+    if (position <= known || protection::incarnation_leaps(known.incarnation, position.incarnation)) co_return;
     Command command = SeenCommand{std::move(node), position};
     co_await store_.apply(std::move(command));
 }

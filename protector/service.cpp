@@ -80,6 +80,7 @@ Service::Answer Service::perform(Question& question) {
         case Call::kHeartbeats: return heartbeats(question);
         case Call::kShutdowns: return shutdowns(question);
         case Call::kSealedMessages: return sealed_messages(question);
+        case Call::kSplitStates: return split_states(question);
         case Call::kHalt: return halt(question);
         case Call::kLiftHalt: return lift(question);
         case Call::kExchangeHalts: return exchange_halts(question);

@@ -15,6 +15,7 @@
 #include "protector/refusals.hpp"
 #include "protector/stops/dispute_store.hpp"
 #include "protector/stops/halt_store.hpp"
+#include "protector/stops/split_state_store.hpp"
 #include "protector/store.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/time.hpp"
@@ -45,6 +46,7 @@ public:
         StoredHalts halts{};
         std::function<std::string()> certificates_tag{[] { return std::string{}; }};
         MessageStore messages{};
+        SplitStateStore split_states{};
     };
     explicit Service(Parts parts);
 
@@ -111,6 +113,7 @@ private:
     Answer heartbeats(Question& question);
     Answer shutdowns(Question& question);
     Answer sealed_messages(Question& question);
+    Answer split_states(Question& question);
     Answer peers(Question& question);
     Answer answer_status(Question& question);
     Answer health(Question& question);

@@ -132,6 +132,22 @@ Service::Answer Service::sealed_messages(Question& question) {
     co_return json_response(protection::render_sealed_messages(messages));
 }
 
+Service::Answer Service::split_states(Question& question) {
+    const Result<protection::SplitStateRequest> request = protection::parse_split_state_request(question.body());
+    if (!request) co_return make_error(400, request.error().message);
+    Refused refused = refuse(question, request.value().head);
+    if (refused) co_return std::move(*refused);
+    const std::string name = question.asker(request.value().head);
+    if (!protection::good_name(name)) co_return make_error(400, "instance: expected 1 to 48 letters, digits, '-', '_' or '.'");
+    if (!request.value().state.empty()) {
+        const SteadyTime deadline = parts_.clock.steady() + std::chrono::milliseconds{1500};
+        const Result<void> kept = co_await parts_.split_states.keep(name, request.value().state, deadline);
+        if (!kept) co_return make_error(503, "cannot store the state: " + kept.error().message);
+    }
+    co_return json_response(
+        render(protection::SplitStateResponse{parts_.membership.node(), parts_.split_states.state_of(name)}));
+}
+
 Service::Answer Service::peers(Question& question) {
     auto parsed = protection::parse_peer_request(question.body());
     if (!parsed) co_return make_error(400, parsed.error().message);

@@ -328,7 +328,8 @@ Service::Answer Service::lift(Question& question) {
         if (!ids) co_return net::make_error(400, ids.error().message);
         lift.ids = std::move(ids).value();
     }
-    const Result<std::uint64_t> changed = co_await halts_.lift(std::move(lift));
+    std::string proof = question.request.parameter("proof").value_or("");
+    const Result<std::uint64_t> changed = co_await halts_.lift(std::move(lift), std::move(proof));
     if (!changed) co_return cannot_record_halts(changed.error());
     if (changed.value() > 0) log_warn("{} validators no longer halted by {}", changed.value(), question.client.text());
     co_return json_response(render(protection::KeysAnswer{parts_.membership.node(), changed.value()}));
@@ -347,7 +348,10 @@ Service::Answer Service::exchange_halts(Question& question) {
     response.flagged = co_await halts_.flagged_only();
     response.node = parts_.membership.node();
     response.digest = halts_.records().digest();
-    if (response.digest != parsed.value().digest) response.records = halts_.records().all();
+    if (response.digest != parsed.value().digest) {
+        response.records = halts_.records().all();
+        response.signed_lifts = halts_.signed_lifts();
+    }
     co_return json_response(render(response));
 }
 

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <ranges>
 
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/status_text.hpp"
+#include "cli/prompter.hpp"
 #include "healthcheck/endpoint.hpp"
 #include "healthcheck/page/wording.hpp"
 #include "shared/base/json_tree.hpp"
@@ -177,6 +179,21 @@ int print_response(const char* program, bool json, const Result<std::string>& sa
     return kExitDone;
 }
 
+// Shows what would be accepted, and asks. Returns the body of the request that accepts exactly that.
+Result<std::string> confirm_branch(InstanceClient& client, const Prompter& prompter) {
+    HOLDFAST_TRY(const std::string body, client.get(std::string{healthcheck::route::kAcceptBranch.path}, kAskLimit));
+    HOLDFAST_TRY(const Json::Value offer, parse_object(body));
+    Screen screen;
+    for (const auto line : std::views::split(text_in(offer, "message"), '\n')) screen.line(std::string{std::from_range, line});
+    screen.line("If this branch is invalid, the validators can lose most of their stake. Attestations cannot be taken back.");
+    print_text(screen.text(false));
+    HOLDFAST_TRY(const bool agreed, prompter.agree("Accept this branch?", false));
+    if (!agreed) return failure(ErrorCode::kCancelled, "nothing was accepted");
+    JsonWriter request;
+    request.object([&] { request.member("head", text_in(offer, "head")); });
+    return request.take();
+}
+
 int run_switch(const char* program, const char* summary, healthcheck::Command command, const Words& words) {
     InstanceOptions options;
     const bool pause = command == healthcheck::Command::kPause;
@@ -252,14 +269,21 @@ int run_accept_branch(const Words& words) {
     OptionSet set{
         kName, "end an instance's hold in a chain split, if its branch is the valid one",
         "Validators that attest on an invalid branch can be locked out of the valid one, and lose most of their\n"
-        "stake. Read `holdfast status` first. The command applies to one instance, until both share a newer block.\n\n"
+        "stake. On a terminal, the command shows the beacon nodes, their branch and the loss, and asks. It applies to one\n"
+        "instance, until both share a newer block. The hold returns if that instance leaves the accepted branch.\n\n"
         "Example:\n  holdfast accept-branch\n\nExit codes: 0 done, 1 no hold or failed, 2 usage error.\n"};
     options.declare(set);
+    bool yes = false;
+    set.toggle({.name = "yes", .help = "do not ask for confirmation", .in_file = false}, yes);
     declare_json(set, json);
     std::vector<InstanceAddress> addresses;
     if (const auto code = read_instance_words(set, kName, words, options, addresses)) return *code;
     InstanceClient client{addresses.front()};
-    return print_response(kName, json, client.command_at(std::string{healthcheck::route::kAcceptBranch.path}, "{}", kAskLimit));
+    const Prompter prompter{!yes && !json};
+    const Result<std::string> request = prompter.possible() ? confirm_branch(client, prompter) : std::string{"{}"};
+    if (!request) return print_response(kName, json, request);
+    return print_response(kName, json,
+                          client.command_at(std::string{healthcheck::route::kAcceptBranch.path}, request.value(), kAskLimit));
 }
 
 }  // namespace holdfast::cli

@@ -195,8 +195,10 @@ int run_protection_lift(const Words& words) {
     const LiftPlan plan = options.all ? plan_lift_of_all(halts) : plan_lift_of_keys(halts, options.keys);
     if (!connection.json) print_lift_plan(plan);
     if (!plan.ending.empty()) warn_of_lockout(connection);
-    const auto replies = ask_all(connection.cluster, connection.tls, protection::lift_call(connection.head(), plan.lift),
-                                 {.retry_for = connection.wait});
+    auto call = protection::lift_call(connection.head(), plan.lift,
+                                      connection.cluster.tls() ? std::optional{connection.tls} : std::nullopt);
+    if (!call) return fail_with(kLiftProgram, connection.json, call.error().message);
+    const auto replies = ask_all(connection.cluster, connection.tls, std::move(call).value(), {.retry_for = connection.wait});
     const MoreJson more = [&plan](JsonWriter& json) {
         write_reasons(json, "lifted", plan.ending);
         write_reasons(json, "kept", plan.kept);

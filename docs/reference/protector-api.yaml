@@ -220,7 +220,8 @@ paths:
           description: >-
             During the caller's hold in a chain split, `SINCE_SLOT-LOST_PERCENT-COMMON_SLOT`; after `holdfast accept-branch`,
             `accepted-COMMAND_SLOT-COMMON_SLOT`. Both are without the last part if that is
-            unknown. Relayed as at most 400 printable ASCII characters.
+            unknown. A hold may end in `-COMMAND_SLOT`. It is `unknown` until the caller has read its copies.
+            Relayed as at most 400 printable ASCII characters.
           schema:
             type: string
         - name: nodes
@@ -456,6 +457,11 @@ paths:
           description: If `true`, the halts in `ids` end for all their keys
           schema:
             type: string
+        - name: proof
+          in: query
+          description: The operator's signature, which is passed on to instances. Without one, they need the lift at two protectors.
+          schema:
+            type: string
       requestBody:
         required: true
         content:
@@ -540,6 +546,42 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/DisputesAnswer'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '405':
+          $ref: '#/components/responses/WrongMethod'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedForm'
+        '503':
+          $ref: '#/components/responses/NotVoting'
+  /v1/split-states:
+    post:
+      operationId: exchangeSplitState
+      summary: Read or replace the caller's state for chain splits
+      description: The protector keeps one opaque text for each of the eight latest instances. It affects no approval.
+      x-roles: [instance]
+      x-any-time: true
+      parameters:
+        - $ref: '#/components/parameters/Seen'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/SplitStateRequest'
+      responses:
+        '200':
+          description: The state, which is empty if there is none. A new one is on disk.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/SplitStateAnswer'
         '400':
           $ref: '#/components/responses/BadRequest'
         '403':
@@ -1295,6 +1337,33 @@ components:
           $ref: '#/components/schemas/Bytes32'
         disputes:
           $ref: '#/components/schemas/Disputes'
+    SplitStateRequest:
+      type: object
+      description: The field `generation` is ignored. Without a `state`, the request only reads.
+      additionalProperties: false
+      required: [cluster, instance, generation, genesis_validators_root]
+      properties:
+        cluster:
+          $ref: '#/components/schemas/Bytes32'
+        instance:
+          $ref: '#/components/schemas/Name'
+        generation:
+          $ref: '#/components/schemas/Number'
+        request_id:
+          $ref: '#/components/schemas/Number'
+        genesis_validators_root:
+          $ref: '#/components/schemas/Bytes32'
+        state:
+          type: string
+          maxLength: 4096
+    SplitStateAnswer:
+      type: object
+      required: [node, state]
+      properties:
+        node:
+          $ref: '#/components/schemas/Name'
+        state:
+          type: string
     DisputesAnswer:
       type: object
       required: [node, disputes]
@@ -1561,6 +1630,11 @@ components:
           $ref: '#/components/schemas/HaltRecords'
         flagged:
           $ref: '#/components/schemas/HaltKeys'
+        signed_lifts:
+          description: With the records, the last 16 lifts that had a `proof`, each as `ids`, `whole`, `pubkeys` and `proof`
+          type: array
+          items:
+            type: object
     HaltsAnswer:
       type: object
       required: [node, halts]

@@ -347,10 +347,8 @@ std::string find_split_risk(const Settings& settings) {
     using healthcheck::ExpectSecondary;
     const bool in_pair = settings.part == Part::kSecondary || settings.expect_secondary == ExpectSecondary::kYes ||
                          (settings.expect_secondary == ExpectSecondary::kAuto && !settings.control_listen.empty());
-    if (!in_pair || !settings.watches_for_splits()) return {};
-    if (!settings.chain_split_hold)
-        return "chain-split-hold is off, so this instance attests on a branch that the other one's beacon nodes reject";
-    return settings.data_dir.empty() ? "without data-dir, a restart during a chain split can end this instance's hold" : "";
+    if (!in_pair || !settings.watches_for_splits() || settings.chain_split_hold) return {};
+    return "chain-split-hold is off, so this instance attests on a branch that the other one's beacon nodes reject";
 }
 
 std::optional<ethereum::UnsafeAddress> Settings::find_unsafe_address(const Address& address) const {

@@ -7,6 +7,7 @@
 #include "shared/protection/bound.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/quorum_overlap.hpp"
+#include "shared/protection/stops/confirmed_lifts.hpp"
 #include "shared/protection/stops/halt_messages.hpp"
 
 namespace holdfast::keymanager {
@@ -88,12 +89,15 @@ Task<Result<std::map<PublicKey, WallTime>>> HttpProtectors::deletions() {
     const auto replies = co_await client_.send(std::move(call), std::move(options));
     const Result<void> enough = protection::require_ok(replies, cluster_.quorum, "reported their deletions");
     HOLDFAST_CO_TRY(enough);
+    std::vector<std::vector<protection::HaltRecord>> copies;
+    copies.reserve(replies.size());
+    for (const auto& reply : replies) copies.push_back(reply.value.records);
     std::map<PublicKey, WallTime> latest;
-    for (const auto& reply : replies) {
-        for (const protection::HaltRecord& record : reply.value.records) {
-            if (record.id != deletion_id(record.time)) continue;
-            for (const auto& [key, time] : record.lifted) latest[key] = std::max(latest[key], time);
-        }
+    // No import could follow a deletion that one protector has dated ahead.
+    for (const protection::HaltRecord& record :
+         protection::without_unconfirmed_lifts({}, copies, cluster_.quorum, clock_.now())) {
+        if (record.id != deletion_id(record.time)) continue;
+        for (const auto& [key, time] : record.lifted) latest[key] = std::max(latest[key], time);
     }
     co_return latest;
 }

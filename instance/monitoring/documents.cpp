@@ -49,7 +49,7 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     if (const validator::SplitWatch* split = parts.engine->split()) {
         document.other_hold = split->other_hold();
         document.young_hold = split->has_young_hold();
-        document.branch_accepted = split->accepted() || split->other_accepted();
+        document.branch_accepted = split->has_acceptance();
     }
 }
 

@@ -11,7 +11,7 @@
 #include "shared/base/log_queue.hpp"
 #include "shared/base/release.hpp"
 #include "shared/base/tick.hpp"
-#include "shared/validator/split/hold_file.hpp"
+#include "shared/validator/split/hold_store.hpp"
 
 namespace holdfast::instance {
 
@@ -25,7 +25,7 @@ constexpr std::size_t kStoredHoldBytesMax = 64U << 10U;
 
 bool has_stored_hold(const std::string& data_dir) {
     if (data_dir.empty()) return false;
-    const Result<std::string> text = read_file(data_dir + "/" + validator::HoldFile::kName, kStoredHoldBytesMax);
+    const Result<std::string> text = read_file(data_dir + "/" + validator::HoldStore::kFileName, kStoredHoldBytesMax);
     const Result<validator::StoredHold> stored = text ? validator::parse_stored_hold(text.value()) : text.error();
     return stored && stored.value().state.hold;
 }

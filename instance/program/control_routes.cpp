@@ -20,7 +20,10 @@ void ControlRoutes::add_to(healthcheck::Router& router) {
         serve_evidence(router, [this](std::string_view body) { return evidence_.respond(body); });
     }
     serve_commands(router, [this](healthcheck::CommandRequest request) { return command(std::move(request)); });
-    serve_accept_branch(router, [this](std::string caller) { return accept_branch(std::move(caller)); });
+    const auto accept = [this](std::string caller, std::string head) {
+        return accept_branch(std::move(caller), std::move(head));
+    };
+    serve_accept_branch(router, healthcheck::BranchCommands{[this] { return offer_branch(); }, accept});
     serve_beacon_nodes(
         router, [this](std::string body, std::string caller) { return change_nodes(std::move(body), std::move(caller)); });
     add_drill(router);
@@ -70,12 +73,28 @@ Task<Result<std::string>> ControlRoutes::change_nodes(std::string body, std::str
     co_return co_await duties_.configured_nodes().change(std::move(body), std::move(caller), in_split);
 }
 
-Task<Result<std::string>> ControlRoutes::accept_branch(std::string caller) {
-    if (context_.failover == nullptr) co_return failure(ErrorCode::kUnavailable, starting());
+Result<validator::SplitWatch*> ControlRoutes::split_watch() const {
+    if (context_.failover == nullptr) return failure(ErrorCode::kUnavailable, starting());
     validator::SplitWatch* split = context_.connections.engine->split();
     if (split == nullptr)
-        co_return failure(ErrorCode::kRefused, "there are no holds in shared mode or for distributed validators");
-    co_return co_await split->accept_branch(std::move(caller));
+        return failure(ErrorCode::kRefused, "there are no holds in shared mode or for distributed validators");
+    return split;
+}
+
+Result<healthcheck::BranchOffer> ControlRoutes::offer_branch() {
+    HOLDFAST_TRY(validator::SplitWatch* const split, split_watch());
+    HOLDFAST_TRY(const validator::SplitWatch::Offer offer, split->offer_branch());
+    return healthcheck::BranchOffer{offer.message, offer.head};
+}
+
+Task<Result<std::string>> ControlRoutes::accept_branch(std::string caller, std::string head) {
+    HOLDFAST_CO_TRY(validator::SplitWatch* const split, split_watch());
+    const Result<std::string> done = co_await split->accept_branch(caller, std::move(head));
+    if (done) {
+        context_.notifications.announce({"branch_accepted", Severity::kInfo,
+                                         "A branch of a chain split was accepted by " + caller + ": " + done.value() + "."});
+    }
+    co_return done;
 }
 
 std::string ControlRoutes::refuse_drill() const {

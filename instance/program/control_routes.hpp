@@ -34,7 +34,9 @@ private:
     void add_key_management(healthcheck::Router& router);
     Task<Result<std::string>> command(healthcheck::CommandRequest request);
     Task<Result<std::string>> change_nodes(std::string body, std::string caller);
-    Task<Result<std::string>> accept_branch(std::string caller);
+    [[nodiscard]] Result<validator::SplitWatch*> split_watch() const;
+    [[nodiscard]] Result<healthcheck::BranchOffer> offer_branch();
+    Task<Result<std::string>> accept_branch(std::string caller, std::string head);
     [[nodiscard]] std::string refuse_drill() const;
     Task<net::Reply> preview_for_drill(std::optional<std::string> slot_text);
     Task<net::Reply> manage_keys(net::ServerRequest request, bool local);

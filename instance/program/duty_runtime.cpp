@@ -7,6 +7,7 @@
 #include "instance/config/engine_options.hpp"
 #include "instance/failover/machine_identity.hpp"
 #include "instance/program/failover_runtime.hpp"
+#include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/base/text.hpp"
@@ -38,6 +39,10 @@ Result<protection::QuorumClient*> DutyRuntime::create_quorum() {
     options.cluster = *settings.cluster;
     options.instance = settings.instance;
     options.ordered = options.cluster.mode == protection::Mode::kShared;
+    if (settings.cluster->tls()) {
+        constexpr std::size_t kAuthoritiesBytesMax = 1U << 20U;
+        HOLDFAST_TRY(options.authorities, read_file(settings.tls_files().ca_file, kAuthoritiesBytesMax));
+    }
     options.on_latency = [this](const std::string& member, Duration latency) {
         context_.engine_metrics.on_protector_latency(member, latency);
     };

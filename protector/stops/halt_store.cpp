@@ -39,6 +39,10 @@ HaltRecord record_for_flags(const protection::HaltRecords& known, const std::vec
     return kept;
 }
 
+protection::HaltsFile content_of(const StoredHalts& stored) {
+    return {.records = stored.records.all(), .signed_lifts = stored.signed_lifts};
+}
+
 void log_halt(const HaltRecord& halt) {
     if (!halt.active()) return;
     log_warn("Halt {} covers {}{}: {}", std::to_string(halt.id), halt.covers_unlisted() ? "the whole installation, with " : "",
@@ -58,12 +62,13 @@ Result<StoredHalts> load_halts(const std::string& directory) {
                                                   "); move it away: the keys stay halted, and the instances restore the file");
     }
     stored.records.merge(content.value().records);
+    stored.signed_lifts = content.value().signed_lifts;
     return stored;
 }
 
 Result<void> add_copied_halts(StoredHalts& stored, const std::vector<HaltRecord>& copied) {
     if (stored.records.merge(copied).empty()) return success();
-    return write_private_file(stored.file, render(protection::HaltsFile{stored.records.all()}));
+    return write_private_file(stored.file, render(content_of(stored)));
 }
 
 Task<std::vector<HaltRecord>> copy_halts(Clock& clock, net::HttpClient& http, const protection::Cluster& cluster,
@@ -92,13 +97,18 @@ Task<Result<std::uint64_t>> HaltStore::halt(HaltRecord halt, bool by_operator) {
     co_return co_await apply(std::move(changes), std::move(none));
 }
 
-Task<Result<std::uint64_t>> HaltStore::lift(protection::Lift lift) {
+Task<Result<std::uint64_t>> HaltStore::lift(protection::Lift lift, std::string proof) {
     while (changing_) co_await changed_.wait();
     const BusyGuard turn{changing_, changed_};
     const std::vector<PublicKey> unrecorded = co_await flagged_only();
     const FlaggedKeys flagged{unrecorded.begin(), unrecorded.end()};
     const WallTime now = membership_.wall();
     std::vector<HaltRecord> changes = records().lift(lift, now);
+    if (!proof.empty() && !changes.empty()) {
+        std::vector<protection::SignedLift>& kept = stored_.signed_lifts;
+        if (kept.size() == protection::kSignedLiftsMax) kept.erase(kept.begin());
+        kept.emplace_back(protection::SignedLift::of(lift)).proof = std::move(proof);
+    }
     HaltRecord older{protection::kOlderHaltsId};
     for (const PublicKey& key : lift.keys) {
         if (flagged.contains(key)) older.lifted.emplace(key, now);
@@ -179,9 +189,7 @@ Task<Result<std::uint64_t>> HaltStore::apply(std::vector<HaltRecord> changes, st
 
 Task<Result<void>> HaltStore::save() {
     if (!unsaved_ || stored_.file.empty()) co_return success();
-    auto work = [file = stored_.file, content = protection::HaltsFile{records().all()}] {
-        return write_private_file(file, render(content));
-    };
+    auto work = [file = stored_.file, content = content_of(stored_)] { return write_private_file(file, render(content)); };
     const Result<void> written = co_await workers_.run(std::move(work));
     if (!written) co_return written.error();
     unsaved_ = false;

@@ -16,7 +16,7 @@
 #include "shared/base/result.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/net/http_client.hpp"
-#include "shared/protection/stops/halt_records.hpp"
+#include "shared/protection/stops/signed_lift.hpp"
 
 namespace holdfast::protector {
 
@@ -24,6 +24,7 @@ namespace holdfast::protector {
 struct StoredHalts {
     std::string file;  // empty: in memory only
     protection::HaltRecords records;
+    std::vector<protection::SignedLift> signed_lifts{};
 };
 
 // Returns no halts if the directory has no such file, and an error with a remedy if the file is damaged.
@@ -42,11 +43,12 @@ public:
         : stored_{std::move(stored)}, store_{store}, membership_{membership}, workers_{workers} {}
 
     [[nodiscard]] const protection::HaltRecords& records() const { return stored_.records; }
+    [[nodiscard]] const std::vector<protection::SignedLift>& signed_lifts() const { return stored_.signed_lifts; }
 
     // `by_operator`: until this process ends, an instance cannot lift it.
     Task<Result<std::uint64_t>> halt(protection::HaltRecord halt, bool by_operator);
-    // Also clears the flags of `lift.keys` that have no record.
-    Task<Result<std::uint64_t>> lift(protection::Lift lift);
+    // Also clears the flags of `lift.keys` that have no record. A `proof` is kept for the instances, which verify it.
+    Task<Result<std::uint64_t>> lift(protection::Lift lift, std::string proof = {});
     // Takes over another party's halts and lifts.
     Task<Result<std::uint64_t>> merge(std::vector<protection::HaltRecord> others, bool from_instance);
 

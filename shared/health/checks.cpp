@@ -175,7 +175,7 @@ constexpr std::array kCheckRows{
     CheckRow{.id = Check::kChainSplit,
              .name = "chain_split",
              .impact = Impact::kSafetyStop,
-             .passes = "this instance has neither held nor waited for a readable test for eight slots, or is a standby on a "
+             .passes = "this instance has not held for eight slots, or is a standby without a beacon node or on a "
                        "private branch. It is listed only during a hold or such a wait, and after `accept-branch`",
              .stop = true},
     CheckRow{.id = Check::kLockedOut,

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
+#include "shared/protection/quorum_overlap.hpp"
 #include "shared/protection/rules.hpp"
 
 namespace holdfast::protection {
@@ -19,12 +21,13 @@ using MessageNumber = std::size_t;
 // Every distinct message of all answers, numbered.
 class Messages {
 public:
-    MessageNumber number_of(const RecordGroup& group) {
+    MessageNumber number_of(const RecordGroup& group, const void* answer) {
         const auto key = std::make_tuple(group.mark.signing_root, group.mark.source, group.mark.target);
         const auto [place, is_new] = numbers_.try_emplace(key, all_.size());
         if (is_new) all_.push_back({group.mark, group.data, {}});
         AdoptedGroup& message = all_[place->second];
         if (!message.data) message.data = group.data;
+        answers_[place->second].insert(answer);
         return place->second;
     }
     [[nodiscard]] bool adoptable(MessageNumber number) const {
@@ -32,7 +35,9 @@ public:
     }
     void adopt(MessageNumber number, const PublicKey& key) { all_[number].keys.push_back(key); }
     [[nodiscard]] const AttestationMark& mark(MessageNumber number) const { return all_[number].mark; }
-    [[nodiscard]] std::vector<AdoptedGroup> adopted() && {
+    [[nodiscard]] std::vector<AdoptedGroup> adopted(std::size_t quorum) && {
+        for (const auto& [number, answers] : answers_)
+            all_[number].is_confirmed = answers.size() >= confirmations_needed(quorum);
         std::erase_if(all_, [](const AdoptedGroup& group) { return group.keys.empty(); });
         return std::move(all_);
     }
@@ -40,6 +45,7 @@ public:
 private:
     std::map<std::tuple<Root, Epoch, Epoch>, MessageNumber> numbers_;
     std::vector<AdoptedGroup> all_;
+    std::map<MessageNumber, std::set<const void*>> answers_;  // that have each message
 };
 
 struct Candidate {
@@ -92,7 +98,7 @@ Result<AdoptionPlan> plan_adoption(const std::vector<std::vector<RecordGroup>>& 
     std::unordered_map<PublicKey, Candidates> by_key;
     for (const std::vector<RecordGroup>& answer : answers) {
         for (const RecordGroup& group : answer) {
-            const MessageNumber message = messages.number_of(group);
+            const MessageNumber message = messages.number_of(group, &answer);
             for (const PublicKey& key : group.keys) count_holder(by_key[key], message);
         }
     }
@@ -104,7 +110,7 @@ Result<AdoptionPlan> plan_adoption(const std::vector<std::vector<RecordGroup>>& 
             plan.lost.push_back(key);
         }
     }
-    plan.adopt = std::move(messages).adopted();
+    plan.adopt = std::move(messages).adopted(quorum);
     // The same plan from the same answers, whatever order a hash table has.
     for (AdoptedGroup& group : plan.adopt) std::ranges::sort(group.keys);
     std::ranges::sort(plan.lost);

@@ -23,6 +23,7 @@ struct AdoptedGroup {
     AttestationMark mark;
     std::shared_ptr<const ethereum::AttestationData> data;
     std::vector<PublicKey> keys;
+    bool is_confirmed{true};  // false: it rests on one protector's word
 };
 
 struct AdoptionPlan {

@@ -12,6 +12,7 @@
 #include "shared/base/tick.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/ethereum/ssz.hpp"
+#include "shared/protection/admin/import_check.hpp"
 #include "shared/protection/approval_issuer.hpp"
 #include "shared/protection/key_index.hpp"
 #include "shared/protection/quorum_overlap.hpp"
@@ -42,6 +43,27 @@ std::vector<PublicKey> without_repeats(std::vector<PublicKey> keys) {
 
 bool names_rival(const Verdict& verdict) {
     return verdict.reason == Reason::kOtherVoteForTarget || verdict.reason == Reason::kOtherBlockForSlot;
+}
+
+// Verifies only those that could end a halt.
+std::vector<SignedLift> verified_lifts(std::vector<MemberHalts>& responses, const HaltRecords& known,
+                                       const std::string& authorities) {
+    std::set<HaltId> active;
+    for (const HaltRecord* halt : known.active()) active.insert(halt->id);
+    for (const MemberHalts& response : responses) {
+        for (const HaltRecord& halt : response.records) {
+            if (halt.active() && known.find(halt.id) == nullptr) active.insert(halt.id);
+        }
+    }
+    std::vector<SignedLift> verified;
+    for (MemberHalts& response : responses) {
+        for (SignedLift& lift : response.signed_lifts) {
+            const bool matters = std::ranges::any_of(lift.ids, [&active](HaltId id) { return active.contains(id); });
+            if (matters && !std::ranges::contains(verified, lift) && lift.is_by_operator(authorities))
+                verified.push_back(std::move(lift));
+        }
+    }
+    return verified;
 }
 
 Result<void> check_cluster(const Cluster& cluster) {
@@ -509,13 +531,14 @@ Task<HaltExchange> HttpQuorumClient::exchange_halts(std::shared_ptr<const HaltRe
     co_await group_.gather(gathering, deadline);
 
     HaltExchange exchange;
+    const std::vector<SignedLift> signed_lifts = verified_lifts(gathering->answers, *known, options_.authorities);
     std::map<PublicKey, std::size_t> flags;
     std::vector<std::vector<HaltRecord>> copies;
     for (MemberHalts& response : gathering->answers) {
         copies.push_back(std::move(response.records));
         for (const PublicKey& key : std::set(std::from_range, response.flagged)) ++flags[key];
     }
-    exchange.records = without_unconfirmed_lifts(*known, copies, quorum(), group_.clock.now());
+    exchange.records = without_unconfirmed_lifts(*known, copies, quorum(), group_.clock.now(), signed_lifts);
     const auto can_change_listed = [&known](const HaltRecord& record) {
         return record.active() || known->find(record.id) != nullptr;
     };
@@ -550,7 +573,7 @@ namespace {
 // Older targets first: a record that advances meanwhile is then seen twice instead of never.
 Task<Result<RecordedAttestations>> read_attestations(std::shared_ptr<QuorumMember> member, RecordQuery query,
                                                      SteadyTime deadline) {
-    RecordedAttestations result;
+    RecordedAttestations result{.protector = member->status().name};
     for (Epoch target = query.first; target <= query.last; target = target + 1) {
         const bool with_earlier = query.with_earlier && target == query.first;
         Result<RecordsAnswer> records = co_await member->records(target, deadline, query.from_slot, with_earlier);
@@ -571,7 +594,11 @@ Task<Result<std::vector<RecordedAttestations>>> HttpQuorumClient::recorded_attes
                                                                                         SteadyTime deadline) {
     const auto gathering = group_.ask_all("records of protector",
                                           [&](const MemberPtr& member) { return read_attestations(member, query, deadline); });
-    co_await group_.gather(gathering, deadline);
+    // Only all the others can refute one protector's record, so a distant one gets the time for its requests.
+    const auto requests = static_cast<std::int64_t>(query.last - query.first) + 2;
+    Duration slowest{};
+    for (const MemberPtr& member : members_) slowest = std::max(slowest, member->status().last_latency);
+    co_await group_.gather(gathering, deadline, std::min<Duration>(requests * slowest, std::chrono::seconds{1}));
     if (gathering->answers.size() < quorum()) co_return group_.too_few(*gathering, "returned their records");
     co_return std::exchange(gathering->answers, {});
 }
@@ -585,12 +612,15 @@ Task<Result<std::vector<std::optional<BlockMark>>>> HttpQuorumClient::recorded_b
 }
 
 Task<DisputeExchange> HttpQuorumClient::exchange_disputes(std::vector<Dispute> known, SteadyTime deadline) {
-    const auto body = std::make_shared<const std::string>(render(DisputesRequest{make_head(), std::move(known)}));
+    const auto body = std::make_shared<const std::string>(render(DisputesRequest{make_head(), known}));
     const auto gathering =
         group_.ask_all("disputes at protector", [&](const MemberPtr& member) { return member->disputes(body, deadline); });
     co_await group_.gather(gathering, deadline);
     Disputes merged;
-    for (const std::vector<Dispute>& answer : gathering->answers) merged.merge(answer);
+    const ChainIdentity& chain = options_.cluster.chain;
+    const ChainTime now = chain_time_at(chain, clock_.now());
+    merged.merge(
+        without_unconfirmed_changes(known, gathering->answers, quorum(), now.epoch, now.slot.value + chain.slots_per_epoch));
     DisputeExchange exchange{merged.all(), gathering->answers.size() >= quorum()};
     co_return exchange;
 }

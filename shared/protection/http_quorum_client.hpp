@@ -34,6 +34,7 @@ struct HttpQuorumOptions {
     // For active-active instances: one protector is asked before the others, so that two messages cannot split the quorum.
     bool ordered{false};
     HttpHeartbeats::OnCertificates on_certificates{};
+    std::string authorities{};  // the CA file's text, for signed lifts; empty without TLS
 };
 
 class HttpQuorumClient final : public QuorumClient, public RecordSource {
@@ -55,6 +56,7 @@ public:
     Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) override;
     Task<Result<std::vector<RecordedAttestations>>> recorded_attestations(RecordQuery query, SteadyTime deadline) override;
     Task<Result<std::vector<std::optional<BlockMark>>>> recorded_blocks(PublicKey key, SteadyTime deadline) override;
+    [[nodiscard]] std::size_t spare_protectors() const override { return members_.size() - quorum(); }
     Task<Result<void>> halt(HaltReason reason, std::vector<PublicKey> keys, SteadyTime deadline) override;
     Task<HaltExchange> exchange_halts(std::shared_ptr<const HaltRecords> known, SteadyTime deadline) override;
     [[nodiscard]] PublicKey recorded_key(const PublicKey& key) const override { return key; }

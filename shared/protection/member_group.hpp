@@ -37,16 +37,16 @@ struct MemberGroup {
         return gathering;
     }
 
-    // Until all have responded or failed, or `deadline`. After a quorum, the others get only `grace`, unless they are known to
-    // be down.
+    // Until all have responded or failed, or `deadline`. After a quorum, the others get only `grace` and `more_grace`, and
+    // none if they are known to be down.
     template <class T>
-    Task<void> gather(std::shared_ptr<Gathering<T>> gathering, SteadyTime deadline) {
+    Task<void> gather(std::shared_ptr<Gathering<T>> gathering, SteadyTime deadline, Duration more_grace = {}) {
         while (gathering->answers.size() + gathering->failures < members.size()) {
             const auto available = std::ranges::count_if(members, [](const MemberPtr& member) {
                 return member->status().decides() || member->status().failed_requests == 0;
             });
             if (gathering->answers.size() >= std::max(quorum, static_cast<std::size_t>(available))) break;
-            if (gathering->answers.size() >= quorum) deadline = std::min(deadline, clock.steady() + grace);
+            if (gathering->answers.size() >= quorum) deadline = std::min(deadline, clock.steady() + grace + more_grace);
             const bool in_time = co_await gathering->changed.wait_until(clock, deadline);
             if (!in_time) break;
         }

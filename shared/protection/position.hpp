@@ -19,6 +19,11 @@ struct Position {
     std::uint64_t sequence{0};
     friend constexpr auto operator<=>(const Position&, const Position&) = default;
 };
+// Each rejoin adds one incarnation. A protector that claims more than this would leave none for a replacement.
+inline constexpr std::uint64_t kIncarnationLeapMax = std::uint64_t{1} << 20U;
+[[nodiscard]] constexpr bool incarnation_leaps(std::uint64_t known, std::uint64_t claimed) {
+    return claimed > known && claimed - known > kIncarnationLeapMax;
+}
 // "2.1041": incarnation and sequence. kMalformed for anything else.
 [[nodiscard]] std::string to_string(Position position);
 [[nodiscard]] Result<Position> parse_position(std::string_view text);

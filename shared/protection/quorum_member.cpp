@@ -11,6 +11,7 @@
 #include "shared/protection/stops/dispute_messages.hpp"
 #include "shared/protection/stops/halt_messages.hpp"
 #include "shared/protection/stops/halts.hpp"
+#include "shared/protection/stops/split_state_messages.hpp"
 #include "shared/protection/wire.hpp"
 
 namespace holdfast::protection {
@@ -148,9 +149,13 @@ Result<void> QuorumMember::check_node(const std::string& node) {
 Result<void> QuorumMember::take_head(const AnswerHead& head, std::uint64_t request_id) {
     HOLDFAST_TRY(check_node(head.node));
     if (head.request_id != request_id) return failure(ErrorCode::kMalformed, "the response belongs to another request");
-    seen_ = std::max(seen_, head.position);
+    note_position(head.position);
     note_tenure(head.tenure);
     return success();
+}
+
+void QuorumMember::note_position(Position position) {
+    if (!incarnation_leaps(seen_.incarnation, position.incarnation)) seen_ = std::max(seen_, position);
 }
 
 // Answers may come out of order, and the generation in force only grows.
@@ -334,7 +339,7 @@ Result<StatusAnswer> QuorumMember::take_status(const Result<std::string>& text) 
     if (!answer) return answer;
     const StatusAnswer& said = answer.value();
     came_back_ = false;
-    seen_ = std::max(seen_, said.position);
+    note_position(said.position);
     note_tenure(said.tenure);
     status_.state = said.state;
     floor_ = said.floor;
@@ -379,7 +384,7 @@ Task<Result<MemberHalts>> QuorumMember::exchange_halts(RequestHead head, std::sh
             const HaltRecord* own = known->find(record.id);
             return own != nullptr && *own == record;
         });
-        MemberHalts halts{std::move(response.records), std::move(response.flagged)};
+        MemberHalts halts{std::move(response.records), std::move(response.flagged), std::move(response.signed_lifts)};
         co_return halts;
     }
 }
@@ -394,6 +399,20 @@ Task<Result<std::vector<Dispute>>> QuorumMember::disputes(std::shared_ptr<const 
     const Result<void> same = check_node(answer.value().node);
     if (!same) co_return same.error();
     co_return std::move(answer.value().disputes);
+}
+
+Task<Result<std::string>> QuorumMember::split_state(RequestHead head, std::string state, SteadyTime deadline) {
+    constexpr int kNoRoute = 404;
+    const auto body = std::make_shared<const std::string>(render(SplitStateRequest{std::move(head), std::move(state)}));
+    const Question question{"POST", std::string{kSplitStatesPath}, body};
+    net::HttpRequest request = make_request(question);
+    const Result<net::HttpResponse> response = co_await http_.send(std::move(request), deadline);
+    if (!response) co_return response.error();
+    if (response.value().status == kNoRoute) co_return failure(ErrorCode::kNotFound, "it keeps no state for chain splits");
+    if (!response.value().ok()) co_return status_failure(response.value());
+    HOLDFAST_CO_TRY(const SplitStateResponse kept, parse_split_state_response(response.value().body));
+    HOLDFAST_CO_TRY(check_node(kept.node));
+    co_return kept.state;
 }
 
 }  // namespace holdfast::protection

@@ -19,6 +19,7 @@
 #include "shared/protection/messages.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/protection/reports/preview.hpp"
+#include "shared/protection/stops/signed_lift.hpp"
 
 namespace holdfast::protection {
 
@@ -26,6 +27,7 @@ namespace holdfast::protection {
 struct MemberHalts {
     std::vector<HaltRecord> records{};
     std::vector<PublicKey> flagged{};
+    std::vector<SignedLift> signed_lifts{};
 };
 
 // What fails fast (connection refused, 5xx) is asked again with the same bytes until the deadline, after a pause that grows. An
@@ -55,6 +57,8 @@ public:
     Task<Result<KeysAnswer>> halt(std::string target, std::shared_ptr<const std::string> body, SteadyTime deadline);
     // Once; answered with all disputes that the protector knows.
     Task<Result<std::vector<Dispute>>> disputes(std::shared_ptr<const std::string> body, SteadyTime deadline);
+    // As HeartbeatChannel::exchange_split_state(). A failure does not count against the protector.
+    Task<Result<std::string>> split_state(RequestHead head, std::string state, SteadyTime deadline);
     // Once, without repetition: the next heartbeat comes soon.
     Task<Result<HeartbeatAnswer>> beat(RequestHead head, Beat beat, Positions others, SteadyTime deadline);
     Task<Result<HeartbeatAnswer>> heard(SteadyTime deadline);
@@ -114,6 +118,7 @@ private:
     Result<VerdictAnswer> take_verdicts(const Result<std::string>& text, std::uint64_t request_id, std::size_t count_wanted);
     Result<StatusAnswer> take_status(const Result<std::string>& text);
     Result<void> check_status(const StatusAnswer& answer);
+    void note_position(Position position);
     void note_tenure(const Tenure& tenure);
     void count(const VerdictAnswer& answer);
     void failed(const Error& error);

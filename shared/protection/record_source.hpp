@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "shared/base/result.hpp"
@@ -28,6 +29,7 @@ struct RecordedAttestations {
     // With RecordQuery::with_status:
     Floor floor{};  // at or below it, the protector may have lost records
     Epoch highest_target{};
+    std::string protector{};
 };
 
 // Each call returns the responses of at least a quorum, or kUnavailable.
@@ -39,6 +41,8 @@ public:
     virtual ~RecordSource() = default;
 
     virtual Task<Result<std::vector<RecordedAttestations>>> recorded_attestations(RecordQuery query, SteadyTime deadline) = 0;
+    // How many protectors may lack a message that was signed.
+    [[nodiscard]] virtual std::size_t spare_protectors() const = 0;
     // The key's latest block at each protector; empty where it has none.
     virtual Task<Result<std::vector<std::optional<BlockMark>>>> recorded_blocks(PublicKey key, SteadyTime deadline) = 0;
 };

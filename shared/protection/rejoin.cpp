@@ -1,6 +1,9 @@
 #include "shared/protection/rejoin.hpp"
 
 #include <algorithm>
+#include <map>
+#include <ranges>
+#include <set>
 #include <unordered_map>
 #include <unordered_set>
 
@@ -119,6 +122,23 @@ void keep_restart_bound(std::vector<MemberRecords::Entry>& merged, const MemberR
     }
 }
 
+// A receipt exempts a key from bounds, so it must not rest on one protector's word.
+void drop_unconfirmed_receipts(std::vector<MemberRecords::Entry>& merged, const std::vector<const MemberRecords*>& members) {
+    if (members.size() < 2) return;
+    std::unordered_map<PublicKey, std::map<const MemberRecords*, Slot>> receipts;
+    for (const MemberRecords* member : members) {
+        for (const MemberRecords::Entry& entry : member->entries) {
+            if (entry.record.complete_at != Slot{}) receipts[entry.key][member] = entry.record.complete_at;
+        }
+    }
+    for (MemberRecords::Entry& entry : merged) {
+        if (entry.record.complete_at == Slot{}) continue;
+        std::vector<Slot> slots{std::from_range, std::views::values(receipts[entry.key])};
+        std::ranges::sort(slots, std::greater{});
+        entry.record.complete_at = slots.size() < 2 ? Slot{} : slots[1];
+    }
+}
+
 // The lost database may have been that of release 0.1.0, which approved up to the margins ahead. What others know beyond that
 // was imported, for one validator, and is in its merged record.
 Floor make_floor(const std::vector<const MemberRecords*>& answers, ChainTime now, std::uint64_t slots_per_epoch) {
@@ -138,6 +158,7 @@ Floor make_floor(const std::vector<const MemberRecords*>& answers, ChainTime now
 MemberRecords merge_members(const std::vector<const MemberRecords*>& members) {
     MemberRecords merged;
     merged.entries = merge_entries(members);
+    drop_unconfirmed_receipts(merged.entries, members);
     for (const MemberRecords* member : members) {
         keep_restart_bound(merged.entries, *member);
         merged.bound = std::max(merged.bound, member->bound);
@@ -169,11 +190,16 @@ Result<RejoinPlan> plan_rejoin(const std::vector<MemberRecords>& answers, std::s
         plan.bound = merged.bound;
         plan.restart_bound = merged.restart_bound;
     }
-    std::uint64_t incarnation = 1;
     std::vector<Tenure> tenures;
+    std::set<std::uint64_t> incarnations;
     for (const MemberRecords& answer : answers) {
         tenures.push_back(answer.tenure);
-        incarnation = std::max(incarnation, answer.seen_of_asker.incarnation);
+        incarnations.insert(std::max<std::uint64_t>(answer.seen_of_asker.incarnation, 1));
+    }
+    std::uint64_t incarnation = 1;
+    for (const std::uint64_t seen : incarnations) {
+        // The peers must accept the next one.
+        if (seen == *incarnations.begin() || !incarnation_leaps(incarnation - 1, seen)) incarnation = seen;
     }
     plan.tenure = highest_without_leap(std::move(tenures));
     plan.position = {incarnation + 1, 0};

@@ -64,6 +64,8 @@ enum class Rule : std::uint8_t {
     kLossNotWaived,
     // one protector's word
     kLiftNeedsSecondProtector,
+    kSignedLiftCounts,
+    kDisputeEndNeedsSecondProtector,
     kPeerCopyNotInFuture,
     // disputes
     kDisputeBlocksAttestations,

@@ -59,6 +59,17 @@ enum class SafetyRule : std::uint8_t {
     kDoubtOutlastsSilence,
     kPassedTestEndsHold,
     kCriticalHoldNeedsOther,
+    kHoldIsCopied,
+    kLoneCopyEndsByTest,
+    kSlowNodeHasHead,
+    kOwnSeatsAreLeftOut,
+    kAcceptanceNamesHead,
+    kAcceptanceNamesOtherBranch,
+    kAcceptanceBindsOther,
+    // One protector's word
+    kHeadNeedsSecondProtector,
+    kOwnRecordNeedsQuorum,
+    kAdoptedSourceIsChecked,
     // Disputes
     kDisagreementOpensDispute,
     kDisputeNeedsLiveBranch,

@@ -13,7 +13,8 @@ holdfast_module(validator
         reports/preview_watch.cpp safety/signing_guard.cpp reports/engine_reports.cpp reports/last_duty.cpp validator_watch.cpp
         record/duty_record.cpp record/duty_recorder.cpp record/findings.cpp record/followed_chain.cpp
         record/slot_record.cpp record/slot_results.cpp
-        split/chain_reader.cpp split/hold_file.cpp split/hold_messages.cpp split/hold_rule.cpp split/split_watch.cpp
+        split/chain_reader.cpp split/hold_messages.cpp split/hold_recovery.cpp split/hold_rule.cpp split/hold_store.cpp
+        split/other_instance.cpp split/slow_head.cpp split/split_watch.cpp split/split_watch_reports.cpp split/split_watch_tests.cpp
         split/stake_loss.cpp split/verified_head.cpp
     LINKS health duties protection signing beacon ethereum base PkgConfig::JSONCPP)
 target_link_libraries(holdfast_validator PRIVATE PkgConfig::SIMDJSON)

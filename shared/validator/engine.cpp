@@ -42,7 +42,7 @@ Engine::~Engine() = default;
 protection::Beat Engine::heartbeat() const {
     protection::Beat beat{on_duty(), !hooks_.well || hooks_.well()};
     if (split_) {
-        beat.head = split_->head();
+        beat.head = split_->reported_head();
         beat.split = split_->note();
     } else if (const std::vector<RecentHead> heads = heads_->all(); !heads.empty()) {
         beat.head = {heads.front().slot, heads.front().root};
@@ -282,7 +282,13 @@ Task<Result<void>> Engine::start(SteadyTime deadline) {
     }
     co_await safety_->begin(std::min(deadline, clock_.steady() + options_.read_records));
     if (options_.split) {
-        split_ = std::make_unique<SplitWatch>(clock_, nodes_, *slots_, quorum_, *options_.split, options_.data_dir);
+        ChainReader::OwnSeats own_seats = [this](Epoch epoch) {
+            std::set<std::uint64_t> seats;
+            for (const beacon::SyncDuty& duty : duties_->sync_members().at(epoch)) seats.insert_range(duty.positions);
+            return seats;
+        };
+        split_ = std::make_unique<SplitWatch>(clock_, nodes_, *slots_, quorum_, *options_.split, options_.data_dir,
+                                              std::move(own_seats));
         options_.attestation.source_guard = split_.get();
         co_await split_->load();
     }

@@ -18,6 +18,11 @@ protection::HaltId slashing_id(protection::HaltReason reason, const PublicKey& k
     return protection::make_halt_id(reason, to_hex(key));
 }
 
+bool was_halted_as_slashed(const HaltWatch& halts, const PublicKey& key) {
+    constexpr HaltWatch::Reason kReason = HaltWatch::Reason::kSlashed;
+    return halts.is_recorded(slashing_id(kReason, key), kReason, {key});
+}
+
 std::string names(const std::vector<PublicKey>& keys) {
     std::string text;
     for (const PublicKey& key : keys) text += (text.empty() ? "" : ", ") + to_hex(key);
@@ -136,7 +141,7 @@ void SlashingDetection::on_evidence(const std::vector<Evidence>& proven) {
 // A key that is new, halted, or known to be slashed says nothing about the other keys.
 bool SlashingDetection::halts_all(const PublicKey& key, const Report& report) const {
     return options_.on_slashing == OnSlashing::kHaltAll && report.signed_here.value_or(false) && !halts_.halted(key) &&
-           !halts_.has(slashing_id(HaltWatch::Reason::kSlashed, key)) && in_force(SafetyRule::kSlashingHaltsInstallation);
+           !was_halted_as_slashed(halts_, key) && in_force(SafetyRule::kSlashingHaltsInstallation);
 }
 
 void SlashingDetection::halt_confirmed() {
@@ -187,7 +192,7 @@ Task<void> SlashingDetection::read_records() {
     for (auto& [key, report] : reports_) {
         if (report.signed_here) continue;
         report.signed_here = halts_.unless_imported_since(key, records.latest_own(quorum_.recorded_key(key))).has_value();
-        const bool known = halts_.halted(key) || halts_.has(slashing_id(HaltWatch::Reason::kSlashed, key));
+        const bool known = halts_.halted(key) || was_halted_as_slashed(halts_, key);
         if (*report.signed_here && !known) fresh_.insert(key);
     }
     halt_confirmed();

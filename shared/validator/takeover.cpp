@@ -7,6 +7,7 @@
 #include "shared/base/log.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/protection/rejoin.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::validator {
 
@@ -147,7 +148,7 @@ void Takeover::take(Epoch target, protection::AdoptionPlan plan) {
         if (keys.empty()) continue;
         leave_out(keys, target);
         if (is_message(group)) {
-            recorded_.push_back({*group.data, std::move(keys)});
+            recorded_.push_back({*group.data, std::move(keys), group.is_confirmed});
         } else {
             report_left_out(target, keys, "the recorded data does not match what was signed on this chain");
         }
@@ -178,9 +179,24 @@ Task<void> Takeover::publish() {
     }
 }
 
+// A source that the chain has not justified would lock the keys out.
+Task<bool> Takeover::has_known_source(ethereum::AttestationData data, SteadyTime end) {
+    const Slot slot = slots_.slot_at(clock_.now());
+    const Result<ethereum::AttestationData> own = co_await nodes_.first(&beacon::BeaconNode::attestation_data, end, slot);
+    co_return own && (data.source.epoch < own.value().source.epoch || data.source == own.value().source);
+}
+
 Task<void> Takeover::publish_one(Recorded message, SteadyTime end) {
     const ethereum::AttestationData data = message.data;
     const std::size_t count = message.keys.size();
+    if (!message.is_confirmed && in_force(SafetyRule::kAdoptedSourceIsChecked)) {
+        const bool is_known = co_await has_known_source(data, end);
+        if (!is_known) {
+            report_lost(data.slot, data.target.epoch, count,
+                        "only one protector has it, and no beacon node confirms its source");
+            co_return;
+        }
+    }
     Result<std::vector<AttesterDuty>> duties = co_await duties_of(std::move(message), end);
     if (!duties) {
         report_lost(data.slot, data.target.epoch, count, duties.error().message);

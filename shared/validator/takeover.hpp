@@ -38,6 +38,7 @@ private:
     struct Recorded {
         ethereum::AttestationData data;
         std::vector<PublicKey> keys;
+        bool is_confirmed{true};
     };
 
     Clock& clock_;
@@ -52,6 +53,7 @@ private:
 
     [[nodiscard]] Epoch current_epoch() const;
     void drop_old();
+    Task<bool> has_known_source(ethereum::AttestationData data, SteadyTime end);
     [[nodiscard]] std::vector<Epoch> targets_to_read(Epoch highest_target) const;
     Task<Result<protection::Promise>> acquire(SteadyTime deadline);
     Task<Result<void>> read(Epoch target, SteadyTime deadline);

@@ -44,6 +44,7 @@ INSTANCE_ROUTES = [
     ("GET", "/v1/presence", READERS, {200}, SMALL),
     ("GET", "/v1/drill?slots=0", CONTROL, {400, 409}, SMALL),
     ("POST", "/v1/commands", CONTROL, {400}, SMALL),
+    ("GET", "/v1/accept-branch", CONTROL, {409}, SMALL),
     ("POST", "/v1/accept-branch", CONTROL, {400}, SMALL),
     ("POST", "/v1/beacon-nodes", CONTROL, {400}, SMALL),
     ("POST", "/v1/keymanager/letters", {"instance", "loopback with token"}, {400}, 8 * MIB),
@@ -66,7 +67,7 @@ KEYMANAGER_ROUTES = [
 ]
 PROTECTOR_ROUTES = {
     "instance": ["POST /v1/attestations", "POST /v1/attestations/preview", "POST /v1/blocks", "POST /v1/generations",
-                 "POST /v1/heartbeats", "GET /v1/heartbeats", "POST /v1/sealed-messages"],
+                 "POST /v1/heartbeats", "GET /v1/heartbeats", "POST /v1/sealed-messages", "POST /v1/split-states"],
     "instance operator": ["POST /v1/halts", "POST /v1/halts/exchange", "POST /v1/disputes", "POST /v1/interchange",
                           "GET /v1/interchange", "GET /v1/links?member=p1&port=0"],
     "operator": ["DELETE /v1/halts", "POST /v1/validators", "POST /v1/resume", "POST /v1/complete", "POST /v1/check"],

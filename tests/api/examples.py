@@ -72,6 +72,7 @@ def examples(daemon, generation=0, keys=range(900_000, 900_002)):
         Example("DELETE", "/v1/halts", None, body, keys_request(daemon, [900_100])),
         Example("POST", "/v1/halts/exchange", None, body, {**common, "digest": "0x" + 32 * "00", "records": []}),
         Example("POST", "/v1/disputes", None, body, {**common, "disputes": []}),
+        Example("POST", "/v1/split-states", None, body, common),
         Example("POST", "/v1/validators", None, body, keys_request(daemon, [900_100])),
         Example("GET", f"/v1/records?target_epoch={EPOCH}", "target_epoch", cluster, None),
         Example("GET", f"/v1/records?pubkey={to_hex(key(900_100))}", "pubkey", cluster, None),

@@ -141,7 +141,7 @@ class Verdicts(DaemonTest):
         self.assertEqual(self.daemon.post("/v1/halts/exchange", exchange)["records"], records)
         self.assertEqual(self.daemon.post("/v1/halts?ids=78", halt, method="DELETE")["changed"], "0")
         none = keys_request(self.daemon, [])
-        self.assertEqual(self.daemon.post("/v1/halts?ids=77&whole=true", none, method="DELETE")["changed"], "2")
+        self.assertEqual(self.daemon.post("/v1/halts?ids=77&whole=true&proof=c2ln.Y2VydA", none, method="DELETE")["changed"], "2")
         self.daemon.declare_complete()
 
     def test_a_halted_validator(self):

@@ -99,6 +99,12 @@ class SplitTest(RigTest):
     def file_of(self, instance: Instance) -> pathlib.Path:
         return pathlib.Path(self.run_.path(instance.name), "chain-split.json")
 
+    def lose_copies(self) -> None:
+        for protector in self.protectors:
+            protector.kill()
+            pathlib.Path(protector.data, "split-states.json").unlink()
+            protector.launch().ready()
+
     def notified(self) -> list[str]:
         return [one["severity"] for one in self.receiver.of("check") if one.get("code") == "chain_split"]
 
@@ -283,6 +289,7 @@ class InvalidMajority(SplitTest):
         self.secondary.kill()
         self.until(30)
         self.file_of(self.primary).write_text("")
+        self.lose_copies()
         self.restart(self.primary)
         self.assert_held(32, 40)
         self.assertRegex(self.primary.status()["verdict"]["action"], "chain-split.json was unreadable")
@@ -342,12 +349,6 @@ class InvalidMajority(SplitTest):
         self.until(26)
         self.assertEqual([hold_of(instance) for instance in self.pair.both], ["none", "none"])
 
-    def test_check_warns_without_a_data_directory(self) -> None:
-        argv = self.secondary.argv
-        at = argv.index("--data-dir")
-        self.assertNotIn("chain split", run_program([*argv, "--check"], TIMEOUT).stdout)
-        self.assertIn("warning without data-dir", run_program([*argv[:at], *argv[at + 2:], "--check"], TIMEOUT).stdout)
-
     def test_check_warns_of_a_node_without_block_headers(self) -> None:
         self.until(2)
         node = SyncingNode(self.chain.nodes[1])
@@ -360,6 +361,74 @@ class InvalidMajority(SplitTest):
         self.assertEqual(check.returncode, 0, check.stdout)
         self.assertRegex(check.stdout, r"warning block headers: supported by 1 of 2 .*chain split.*/eth/v1/beacon/headers/")
         self.assertNotIn("update the", next(line for line in check.stdout.splitlines() if "lacks block headers" in line))
+
+
+class WithWitness(SplitTest):
+    members = 3
+    quorum = 2
+
+    def hold_at_primary(self) -> None:
+        self.until(12)
+        self.split(0)
+        self.until(28)
+        self.assertEqual(hold_of(self.primary), "critical")
+
+    def accept_at_secondary(self) -> None:
+        self.until(12)
+        self.split(0, valid_blocks=100)
+        self.until(28)
+        self.secondary.must("accept-branch")
+        self.assert_attests(31, 36)
+        self.assertEqual(len(self.receiver.of("branch_accepted")), 1)
+
+    def test_a_restored_data_directory_ends_no_hold(self) -> None:
+        self.until(8)
+        snapshot = self.file_of(self.primary).read_text()
+        self.hold_at_primary()
+        self.secondary.kill()
+        self.primary.kill()
+        self.file_of(self.primary).write_text(snapshot)
+        self.branch(1, participation=100)
+        for protector in self.protectors:
+            protector.kill()
+            protector.launch()
+        self.primary.start()
+        self.assert_held(32, 70)
+        self.assertEqual((hold_of(self.primary), "info" in self.notified()), ("critical", False))
+
+    def test_an_instance_without_a_data_directory_keeps_its_hold(self) -> None:
+        at = self.primary.argv.index("--data-dir")
+        del self.primary.argv[at:at + 2]
+        self.restart(self.primary)
+        self.hold_at_primary()
+        self.secondary.kill()
+        self.restart(self.primary)
+        self.assert_held(32, 40)
+        self.assertEqual(hold_of(self.primary), "critical")
+
+    def test_the_hold_returns_when_both_nodes_follow_the_rejected_branch(self) -> None:
+        self.accept_at_secondary()
+        self.branch(1, nodes=[0, 1], participation=100)
+        self.assert_held(37, 52)
+        self.assertEqual([hold_of(instance) for instance in self.pair.both], ["critical", "critical"])
+        self.assertIn("branch that the operator accepted", check_of(self.secondary.health(), "chain_split")["detail"])
+        self.branch(0, nodes=[0, 1])
+        self.assert_attests(55, 60)
+        self.assertEqual([hold_of(instance) for instance in self.pair.both], ["none", "none"])
+
+    def test_an_accepted_block_does_not_cover_the_branch_with_its_invalid_payload(self) -> None:
+        self.until(12)
+        self.branch(1, nodes=[0], participation=75, block_percent=100, invalid_payload=True)
+        self.branch(0, participation=25, block_percent=0)
+        self.until(24)
+        self.primary.must("accept-branch")
+        self.until(25)
+        self.chain.faults(0, down=True)
+        self.until(27)
+        self.secondary.must("accept-branch")
+        self.branch(1, nodes=[0, 1])
+        self.assert_held(32, 44)
+        self.assertEqual(hold_of(self.secondary), "critical")
 
 
 class TwoNodesEach(SplitTest):
@@ -408,6 +477,17 @@ class OneValidator(SplitTest):
             self.restart(instance)
         self.assert_held(32, 63)
         self.assertEqual(hold_of(self.secondary), "critical")
+
+
+class OwnThirdOfTheStake(SplitTest):
+    sim_options = ("--others", 64, "--start-slot", START - 1)
+
+    def test_a_stuck_node_on_duty_causes_no_hold(self) -> None:
+        self.secondary.must("pause")
+        self.until(26)
+        self.chain.faults(0, stuck=True)
+        self.until(31)
+        self.assertEqual([hold_of(instance) for instance in self.pair.both], ["none", "none"])
 
 
 class WrongMachine(SplitTest):
@@ -562,20 +642,21 @@ class UnreadableBlocks(SplitTest):
         self.chain.faults(0, path_latency_ms=slow_blocks(100_000))
         self.chain.faults(1, stuck=True)
         self.assert_attests(24, 31)
-        self.until(39)
-        self.assertEqual((hold_of(self.primary), self.notified()), ("none", []))
+        self.assertEqual((hold_of(self.primary), self.notified()), ("young", []))
         self.assert_held(32, 43)
         self.assertEqual((hold_of(self.primary), self.notified()), ("critical", ["critical"]))
         self.assertRegex(check_of(self.primary.health(), "chain_split")["detail"], "/beacon/(blinded_)?blocks/")
         self.assertIn("HELD", self.secondary.status()["verdict"]["signing_text"])
 
-    def test_a_passed_test_ends_the_wait_but_silence_and_a_restart_do_not(self) -> None:
+    def test_it_ends_only_when_the_stuck_node_follows_again(self) -> None:
         self.wait_for_the_alarm()
         self.secondary.kill()
         self.restart(self.primary)
-        self.assert_held(32, 46)
         self.chain.faults(0)
-        self.assert_attests(48, 52)
+        self.assert_held(32, 48)
+        self.chain.faults(1)
+        self.secondary.start()
+        self.assert_attests(51, 55)
         self.assertEqual(self.notified(), ["critical", "info"])
 
     def test_the_operator_ends_the_wait(self) -> None:
@@ -717,6 +798,15 @@ class OrdinaryFaults(SplitTest):
         self.assert_held(32, 35)
         self.chain.faults(1)
         self.assert_attests(29, 40)
+
+    def test_a_node_that_dies_while_its_head_is_tested(self) -> None:
+        self.until(4)
+        self.chain.faults(1, lag_ms=9000)
+        self.chain.faults(0, path_latency_ms={"beacon/headers": 100_000})
+        self.until(8)
+        self.chain.faults(0, down=True)
+        self.chain.faults(1)
+        self.assert_attests(12, 24)
 
     def test_the_temporary_standby_of_a_single_instance_does_not_count(self) -> None:
         self.secondary.kill()

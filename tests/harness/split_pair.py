@@ -35,6 +35,7 @@ class SplitPair:
         rig = start_rig(run, fork="fulu", preset="mainnet", slot_ms=slot_ms, nodes=2, validators=validators, members=3, quorum=2,
                         sim_options=("--others", 3200, "--start-slot", START - 4))
         self.chain = rig.chain
+        self.protectors = rig.protectors
         options = {}
         for role in "primary", "secondary":
             os.makedirs(run.path(role), 0o700, exist_ok=True)

@@ -182,10 +182,11 @@ enum class FalseReport : std::uint16_t {
     kVerdicts = 1U << 5U,       // the opposite of its verdicts
     kStatus = 1U << 6U,         // a high generation, floor and target; no sealed messages and no planned shutdowns
     kPositions = 1U << 7U,      // its peers have lost records
-    kStops = 1U << 8U,          // there is a halt of the installation, a dispute and a hold
+    kStops = 1U << 8U,          // there is a halt of the installation, and a dispute
     kAdoptable = 1U << 9U,      // the first key has an attestation whose source is its target
+    kPlantedHold = 1U << 10U,  // the caller had a critical hold
 };
-inline constexpr std::uint64_t kAllFalseReports = (1U << 10U) - 1;
+inline constexpr std::uint64_t kAllFalseReports = (1U << 11U) - 1;
 
 struct Fault {
     FaultKind kind{};

@@ -60,6 +60,7 @@ private:
     // A stop of the witness's own would hide that it ends another one.
     void lie_about_stop(Time end) {
         lie_until(end, kAllFalseReports & ~std::uint64_t{std::to_underlying(FalseReport::kStops)} &
+ ~std::uint64_t{std::to_underlying(FalseReport::kPlantedHold)} &
                            ~std::uint64_t{std::to_underlying(FalseReport::kPositions)});
         scenario_.slots = slot_at(end) + 6 - scenario_.first_slot();
     }
@@ -71,8 +72,8 @@ private:
         const bool is_stale = (kinds & std::to_underlying(FalseReport::kPositions)) != 0;
         const bool is_halted = (kinds & std::to_underlying(FalseReport::kStops)) != 0;
         if (is_stale) scenario_.faults.push_back({kProtectorDown, 3, end + kSlotTime, kSlotTime / 4});
-        if (is_halted) scenario_.actions.push_back({ActionKind::kLiftAll, 0, end + 2 * kSlotTime});
-        scenario_.slots = slot_at(end) + 2 + (is_halted ? 5 : 3) * kSlotsPerEpoch - scenario_.first_slot();
+        if (is_halted) scenario_.actions.push_back({ActionKind::kLiftAll, 0, end + 3 * kSlotTime});
+        scenario_.slots = slot_at(end) + (is_halted ? 3 : 2) + (is_halted ? 5 : 3) * kSlotsPerEpoch - scenario_.first_slot();
     }
 
     void draw_restart() {

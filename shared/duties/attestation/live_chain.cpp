@@ -63,23 +63,36 @@ Task<Slot> LiveChain::waiver_for(ethereum::AttestationData data) {
 std::vector<LiveChain::OtherHeads> LiveChain::update_other_heads() {
     const ethereum::ChainSpec spec = parts_.nodes.spec();
     std::map<std::string, protection::Heard> youngest;
+    std::vector<protection::Heartbeat> relayed;
     for (const std::vector<protection::Heard>& at_protector : quorum_.heartbeats().heard_with_beats()) {
         for (const protection::Heard& heard : at_protector) {
             if (heard.beat.instance == quorum_.instance() || heard.age > spec.slot_duration()) continue;
+            relayed.push_back(heard.beat);
             protection::Heard& known = youngest.try_emplace(heard.beat.instance, heard).first->second;
             if (heard.beat.head && (!known.beat.head || heard.age < known.age)) known = heard;
         }
     }
+    const auto is_live = [&](const protection::ChainHead& head) {
+        return head.slot <= now() + 1 && head.slot + kRivalBranchEpochs * spec.slots_per_epoch() >= now();
+    };
     std::vector<OtherHeads> live;
     for (const auto& [instance, heard] : youngest) {
         // An outage of its beacon nodes does not end a split.
         const auto last = other_heads_.find(instance);
         if (!heard.beat.head && last == other_heads_.end()) continue;
         const protection::ChainHead head = heard.beat.head ? *heard.beat.head : last->second.newest;
-        if (head.slot > now() + 1 || head.slot + kRivalBranchEpochs * spec.slots_per_epoch() < now()) continue;
+        if (!is_live(head)) continue;
         OtherHeads& heads = other_heads_.try_emplace(instance, OtherHeads{head, std::nullopt}).first->second;
         if (heads.newest.root != head.root) heads.previous = std::exchange(heads.newest, head);
         live.push_back(heads);
+    }
+    // One protector must not hide the head that another one relays.
+    for (const protection::Heartbeat& beat : relayed) {
+        if (!beat.head || !is_live(*beat.head)) continue;
+        const auto has_it = [&](const OtherHeads& heads) { return heads.newest.root == beat.head->root; };
+        const auto known = other_heads_.find(beat.instance);
+        if (std::ranges::none_of(live, has_it))
+            live.push_back({*beat.head, known == other_heads_.end() ? std::nullopt : std::optional{known->second.newest}});
     }
     return live;
 }

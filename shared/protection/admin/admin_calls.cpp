@@ -1,5 +1,10 @@
 #include "shared/protection/admin/admin_calls.hpp"
 
+#include <ranges>
+
+#include "shared/net/signed_text.hpp"
+#include "shared/protection/stops/signed_lift.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -85,17 +90,22 @@ AdminCall<std::uint64_t> halt_call(const KeysRequest& request, HaltReason reason
     return change_call("POST", halt_target(reason, id).c_str(), render(request));
 }
 
-AdminCall<std::uint64_t> lift_call(const RequestHead& head, const Lift& lift) {
-    constexpr std::size_t kTargetBytesMax = 4000;
+Result<AdminCall<std::uint64_t>> lift_call(const RequestHead& head, const Lift& lift, const std::optional<net::TlsFiles>& tls) {
+    constexpr std::ptrdiff_t kIdsPerRequest = 200;
     const std::string body = render(KeysRequest{head, lift.keys});
-    std::string start = "/v1/halts";
-    if (lift.ids) start += lift.whole ? "?whole=true&ids=" : "?ids=";
-    AdminCall<std::uint64_t> call = change_call("DELETE", start.c_str(), body);
-    for (const HaltId id : lift.ids.value_or(std::set<HaltId>{})) {
-        if (call.requests.back().path.size() > kTargetBytesMax)
-            call.requests.push_back({.method = "DELETE", .path = start, .body = body});
-        std::string& target = call.requests.back().path;
-        target.append(target.ends_with('=') ? "" : ",").append(std::to_string(id));
+    const std::string start = lift.whole ? "/v1/halts?whole=true&ids=" : "/v1/halts?ids=";
+    AdminCall<std::uint64_t> call = change_call("DELETE", lift.ids ? start.c_str() : "/v1/halts", body);
+    if (!lift.ids || lift.ids->empty()) return call;
+    call.requests.clear();
+    for (const auto ids : *lift.ids | std::views::chunk(kIdsPerRequest)) {
+        std::string target = start;
+        for (const HaltId id : ids) target.append(target.ends_with('=') ? "" : ",").append(std::to_string(id));
+        if (tls) {
+            const SignedLift part = SignedLift::of({lift.keys, std::set<HaltId>{std::from_range, ids}, lift.whole});
+            HOLDFAST_TRY(const std::string proof, net::sign_text(*tls, part.statement()));
+            target += "&proof=" + proof;
+        }
+        call.requests.push_back({.method = "DELETE", .path = std::move(target), .body = body});
     }
     return call;
 }

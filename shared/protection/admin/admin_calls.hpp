@@ -17,6 +17,7 @@
 
 #include "shared/base/result.hpp"
 #include "shared/base/time.hpp"
+#include "shared/net/http.hpp"
 #include "shared/protection/messages.hpp"
 #include "shared/protection/stops/dispute_messages.hpp"
 #include "shared/protection/stops/halts.hpp"
@@ -51,7 +52,9 @@ struct IntegrityReport {
 // Each of these yields the number of validators that the member changed.
 [[nodiscard]] AdminCall<std::uint64_t> enrol_call(const KeysRequest& request);
 [[nodiscard]] AdminCall<std::uint64_t> halt_call(const KeysRequest& request, HaltReason reason, HaltId id);
-[[nodiscard]] AdminCall<std::uint64_t> lift_call(const RequestHead& head, const Lift& lift);
+// With `tls`, the operator signs the lift. That reads the disk.
+[[nodiscard]] Result<AdminCall<std::uint64_t>> lift_call(const RequestHead& head, const Lift& lift,
+                                                         const std::optional<net::TlsFiles>& tls);
 // `complete`: the records are proved complete, so the import sets no bound. Only for operators.
 [[nodiscard]] AdminCall<std::uint64_t> import_call(std::string interchange, bool complete = false);
 

@@ -38,6 +38,10 @@ public:
     [[nodiscard]] virtual Lists heard_with_beats() const = 0;
     // The interval, plus half of it for a late response.
     [[nodiscard]] virtual Duration heard_lately() const = 0;
+
+    // Reads our state for chain splits at the protector with this index, after replacing it unless `state` is empty. kNotFound
+    // if that protector's release keeps none.
+    virtual Task<Result<std::string>> exchange_split_state(std::size_t protector, std::string state, SteadyTime deadline) = 0;
 };
 
 }  // namespace holdfast::protection

@@ -30,6 +30,9 @@ public:
     Task<Result<std::vector<std::vector<Heard>>>> heard(SteadyTime deadline) override;
     [[nodiscard]] std::vector<std::vector<Heard>> heard_with_beats() const override;
     [[nodiscard]] Duration heard_lately() const override { return interval_ * 3 / 2; }
+    Task<Result<std::string>> exchange_split_state(std::size_t protector, std::string state, SteadyTime deadline) override {
+        return group_.members.at(protector)->split_state(make_head_(), std::move(state), deadline);
+    }
 
     [[nodiscard]] bool responded_lately(const std::string& member) const;
     // After stop_heartbeats().

@@ -4,13 +4,13 @@
 #include <map>
 #include <utility>
 
+#include "shared/protection/quorum_overlap.hpp"
 #include "shared/protection/rules.hpp"
 
 namespace holdfast::protection {
 
 namespace {
 
-constexpr std::size_t kConfirmingProtectors = 2;
 // Far more than the clocks of working machines differ.
 constexpr Duration kRemovalAheadMax = std::chrono::minutes{1};
 
@@ -36,8 +36,9 @@ bool has_ended(const HaltRecord& record) { return record.installation && record.
 }  // namespace
 
 std::vector<HaltRecord> without_unconfirmed_lifts(const HaltRecords& known, const std::vector<std::vector<HaltRecord>>& copies,
-                                                  std::size_t quorum, WallTime now) {
-    const std::size_t needed = in_force(Rule::kLiftNeedsSecondProtector) ? std::min(quorum, kConfirmingProtectors) : 1;
+                                                  std::size_t quorum, WallTime now,
+                                                  const std::vector<SignedLift>& signed_lifts) {
+    const std::size_t needed = in_force(Rule::kLiftNeedsSecondProtector) ? confirmations_needed(quorum) : 1;
     std::map<HaltId, RecordVersions> all;
     for (std::size_t protector = 0; protector < copies.size(); ++protector) {
         for (const HaltRecord& record : copies[protector]) all[record.id].by_protector[protector] = &record;
@@ -45,10 +46,20 @@ std::vector<HaltRecord> without_unconfirmed_lifts(const HaltRecords& known, cons
     std::vector<HaltRecord> accepted;
     for (auto& [id, versions] : all) {
         versions.own = known.find(id);
+        // For a key, or with null for the whole halt.
+        const auto is_signed = [&](const PublicKey* key) {
+            return in_force(Rule::kSignedLiftCounts) && std::ranges::any_of(signed_lifts, [&](const SignedLift& lift) {
+                       return lift.ids.contains(id) && (lift.whole || (key != nullptr && lift.keys.contains(*key)));
+                   });
+        };
         for (const auto& [protector, record] : versions.by_protector) {
+            const bool is_end_confirmed = !record->ended || is_signed(nullptr) || versions.confirm(*record, needed, has_ended);
             // Without its end, this copy would revive a halt that it does not claim.
-            if (record->ended && !versions.confirm(*record, needed, has_ended)) continue;
-            std::erase_if(accepted.emplace_back(*record).lifted, [&](const auto& lift) {
+            if (!is_end_confirmed && versions.own == nullptr) continue;
+            HaltRecord& copy = accepted.emplace_back(*record);
+            if (!is_end_confirmed) copy.ended.reset();
+            std::erase_if(copy.lifted, [&](const auto& lift) {
+                if (!is_removal(*record) && is_signed(&lift.first)) return false;
                 // A removal only restricts, but one that is dated ahead would do so until that date.
                 if (is_removal(*record) && lift.second <= now + kRemovalAheadMax) return false;
                 return !versions.confirm(*record, needed, [&lift](const HaltRecord& other) {

@@ -1,8 +1,10 @@
 #include "shared/protection/stops/disputes.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
+#include "shared/protection/quorum_overlap.hpp"
 #include "shared/protection/rules.hpp"
 
 namespace holdfast::protection {
@@ -75,6 +77,32 @@ const Dispute* Disputes::resolved_against(const ethereum::Checkpoint& target) co
         return resolved && one.epoch() <= target.epoch && target.epoch <= one.agreed->epoch && *one.agreed != target;
     });
     return found == records_.end() ? nullptr : &*found;
+}
+
+std::vector<Dispute> without_unconfirmed_changes(const std::vector<Dispute>& known,
+                                                 const std::vector<std::vector<Dispute>>& copies, std::size_t quorum, Epoch now,
+                                                 std::uint64_t sequence_max) {
+    const std::size_t needed = in_force(Rule::kDisputeEndNeedsSecondProtector) ? confirmations_needed(quorum) : 1;
+    std::vector<Dispute> accepted;
+    for (const Dispute& dispute : copies | std::views::join) {
+        const auto confirms = [&dispute](const Dispute& other) {
+            if (dispute.open()) return other == dispute;
+            return other.witness == dispute.witness && !other.open() &&
+                   std::pair{other.sequence, other.state} >= std::pair{dispute.sequence, dispute.state};
+        };
+        const auto has_it = [&confirms](const std::vector<Dispute>& copy) { return std::ranges::any_of(copy, confirms); };
+        if (std::cmp_greater_equal(std::ranges::count_if(copies, has_it), needed)) {
+            accepted.push_back(dispute);
+            continue;
+        }
+        const auto own = std::ranges::find(known, dispute.witness, &Dispute::witness);
+        if (!dispute.open() || (own != known.end() && own->open())) continue;
+        if (dispute.epoch() > now || dispute.sequence > sequence_max) continue;
+        Dispute& stop = accepted.emplace_back(dispute);
+        // Its target would let another instance resolve it. A confirmed copy can still replace this one.
+        if (std::exchange(stop.agreed, std::nullopt) && stop.sequence > 0) --stop.sequence;
+    }
+    return accepted;
 }
 
 }  // namespace holdfast::protection

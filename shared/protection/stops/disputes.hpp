@@ -72,6 +72,12 @@ private:
     [[nodiscard]] bool make_room_for(const Dispute& dispute);
 };
 
+// What may be merged into `known`, of the `copies` of several protectors. One protector's word opens a dispute of the present
+// epoch or an earlier one, but changes no open one. `sequence_max` leaves room for later disputes.
+[[nodiscard]] std::vector<Dispute> without_unconfirmed_changes(const std::vector<Dispute>& known,
+                                                               const std::vector<std::vector<Dispute>>& copies,
+                                                               std::size_t quorum, Epoch now, std::uint64_t sequence_max);
+
 // The outcome of sending disputes to all protectors.
 struct DisputeExchange {
     std::vector<Dispute> disputes;  // the union of their disputes

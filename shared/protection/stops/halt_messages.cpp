@@ -75,6 +75,15 @@ void halt_record_fields(json::Fields& fields, HaltRecord& halt) {
 }
 constexpr json::Object kHaltRecordJson{halt_record_fields, {"a halt", json::Strictness::kExtensible}, validate_halt_record};
 
+void signed_lift_fields(json::Fields& fields, SignedLift& lift) {
+    fields.required("ids", lift.ids, json::List{});
+    fields.required("whole", lift.whole);
+    fields.required("pubkeys", lift.keys, json::List{});
+    fields.required("proof", lift.proof);
+}
+constexpr json::List kSignedLiftsJson{json::Object{signed_lift_fields, {"a signed lift", json::Strictness::kExtensible}},
+                                      kSignedLiftsMax, "too many signed lifts"};
+
 void halt_exchange_request_fields(json::Fields& fields, HaltExchangeRequest& request) {
     request_head_fields(fields, request.head);
     fields.required("digest", request.digest);
@@ -87,6 +96,7 @@ void halt_exchange_response_fields(json::Fields& fields, HaltExchangeResponse& r
     fields.required("digest", response.digest);
     fields.required("records", response.records, json::List{kHaltRecordJson});
     fields.required("flagged", response.flagged, json::List{});
+    fields.omit_empty("signed_lifts", response.signed_lifts, kSignedLiftsJson);
 }
 constexpr json::Object kHaltExchangeResponseJson{halt_exchange_response_fields, kResponseRules};
 
@@ -101,6 +111,7 @@ void halts_file_fields(json::Fields& fields, HaltsFile& file) {
     fields.omit_empty("flagged", file.flagged, json::List{});
     fields.omit_empty("doubt_epoch", file.doubt);
     fields.omit_empty("cleared", file.cleared, kClearancesJson);
+    fields.omit_empty("signed_lifts", file.signed_lifts, kSignedLiftsJson);
 }
 constexpr json::Object kHaltsFileJson{halts_file_fields, kResponseRules};
 

@@ -12,7 +12,7 @@
 #include "shared/base/json_writer.hpp"
 #include "shared/base/result.hpp"
 #include "shared/protection/messages.hpp"
-#include "shared/protection/stops/halt_records.hpp"
+#include "shared/protection/stops/signed_lift.hpp"
 
 namespace holdfast::protection {
 
@@ -27,8 +27,9 @@ struct HaltExchangeRequest {
 struct HaltExchangeResponse {
     std::string node;
     Root digest;
-    std::vector<HaltRecord> records{};  // all of them; none if the digests are equal
-    std::vector<PublicKey> flagged{};   // halted without a record
+    std::vector<HaltRecord> records{};       // all of them; none if the digests are equal
+    std::vector<PublicKey> flagged{};        // halted without a record
+    std::vector<SignedLift> signed_lifts{};  // with the records
 };
 
 struct HaltsFile {
@@ -38,6 +39,8 @@ struct HaltsFile {
     std::optional<Epoch> doubt{};      // when weak evidence of a second signer last gave all keys the full wait
     // Keys that have passed the doppelganger check and have no record since, each with the last epoch of its clearance.
     std::map<PublicKey, Epoch> cleared{};
+    // Only at a protector:
+    std::vector<SignedLift> signed_lifts{};
 };
 
 void write_halt_record(JsonWriter& out, const HaltRecord& halt);

@@ -28,6 +28,23 @@ std::optional<std::pair<Slot, Slot>> slot_range(const std::vector<NodeSightings>
     return range;
 }
 
+// A protector that has responded to only one of the two reads may seem to lack any record, so it counts as incomplete.
+void add_later_records(std::vector<protection::RecordedAttestations>& responses,
+                       const std::vector<protection::RecordedAttestations>& later, Epoch last) {
+    using protection::RecordedAttestations;
+    for (RecordedAttestations& one : responses) {
+        if (one.highest_target > last && !std::ranges::contains(later, one.protector, &RecordedAttestations::protector))
+            one.floor.target = kFarFutureEpoch;
+    }
+    for (const RecordedAttestations& one : later) {
+        auto first = std::ranges::find(responses, one.protector, &RecordedAttestations::protector);
+        if (first == responses.end())
+            first = responses.insert(first, {.floor = {kFarFutureEpoch, {}}, .protector = one.protector});
+        std::ranges::copy_if(one.groups, std::back_inserter(first->groups),
+                             [last](const protection::RecordGroup& group) { return group.mark.target > last; });
+    }
+}
+
 bool is_attestation(const Sighting& sighting) { return !sighting.is_block(); }
 
 }  // namespace
@@ -46,12 +63,9 @@ Task<Result<SignatureRecords>> read_signature_records(protection::RecordSource& 
             .first = distant ? highest - kLaterEpochsMax : query.last + 1, .last = highest + 1, .with_earlier = distant};
         const auto later = co_await source.recorded_attestations(rest, deadline);
         if (!later) co_return later.error();
-        for (const protection::RecordedAttestations& one : later.value()) {
-            std::ranges::copy_if(one.groups, std::back_inserter(responses.value().front().groups),
-                                 [&query](const protection::RecordGroup& group) { return group.mark.target > query.last; });
-        }
+        add_later_records(responses.value(), later.value(), query.last);
     }
-    co_return SignatureRecords{responses.value()};
+    co_return SignatureRecords{responses.value(), source.spare_protectors(), query.last + 1};
 }
 
 Task<Result<SignatureRecords>> ForeignSigners::read(protection::RecordQuery query) {

@@ -131,14 +131,25 @@ std::vector<HaltRecord> HaltWatch::follow_flags(const protection::HaltExchange& 
 }
 
 void HaltWatch::halt_keys(protection::HaltId id, Reason reason, const std::vector<PublicKey>& keys, std::string evidence) {
-    if (has(id)) return;
+    if (is_recorded(id, reason, keys)) return;
     HaltRecord halt{id, reason, clock_.now(), std::move(evidence)};
     for (const PublicKey& key : keys) halt.keys.insert(quorum_.recorded_key(key));
     apply({std::move(halt)});
 }
 
 void HaltWatch::halt_installation(protection::HaltId id, Reason reason, std::string evidence) {
-    if (!has(id)) apply({HaltRecord{id, reason, clock_.now(), std::move(evidence), {}, true}});
+    const HaltRecord* known = records_->find(id);
+    if (known == nullptr || known->reason != reason || !known->installation)
+        apply({HaltRecord{id, reason, clock_.now(), std::move(evidence), {}, true}});
+}
+
+// An id can be predicted, so one protector may have taken it with a record that halts nothing.
+bool HaltWatch::is_recorded(protection::HaltId id, Reason reason, const std::vector<PublicKey>& keys) const {
+    const HaltRecord* known = records_->find(id);
+    return known != nullptr && known->reason == reason && std::ranges::all_of(keys, [&](const PublicKey& key) {
+               const PublicKey recorded = quorum_.recorded_key(key);
+               return known->keys.contains(recorded) || known->lifted.contains(recorded);
+           });
 }
 
 void HaltWatch::on_keys(const std::vector<PublicKey>& removed) {
@@ -180,7 +191,7 @@ bool HaltWatch::merge(const std::vector<HaltRecord>& changes) {
     auto merged = std::make_shared<protection::HaltRecords>(*records_);
     if (merged->merge(changes).empty()) return false;
     for (const HaltRecord* halt : merged->active()) {
-        if (has(halt->id)) continue;
+        if (const HaltRecord* known = records_->find(halt->id); known != nullptr && known->active()) continue;
         const std::string scope = halt->installation ? "all validators" : count_text(halt->keys.size(), "validator");
         const bool by_operator = halt->reason > Reason::kSlashing;
         log_line(by_operator ? LogLevel::kWarn : LogLevel::kError, "Halted " + scope + ": " + explain_halt(*halt));

@@ -62,7 +62,8 @@ public:
 
     // Whether a quorum of protectors has reported its halts since startup.
     [[nodiscard]] bool known() const { return known_; }
-    [[nodiscard]] bool has(protection::HaltId id) const { return records_->find(id) != nullptr; }
+    // Whether this halt of the keys has been recorded, even if it was lifted.
+    [[nodiscard]] bool is_recorded(protection::HaltId id, Reason reason, const std::vector<PublicKey>& keys) const;
     [[nodiscard]] const protection::HaltRecords& records() const { return *records_; }
     [[nodiscard]] std::optional<Epoch> doubt() const { return doubt_; }
     [[nodiscard]] const std::map<PublicKey, Epoch>& cleared() const { return cleared_; }

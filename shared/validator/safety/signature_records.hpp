@@ -1,5 +1,6 @@
 // Whether a message on the chain was signed by this installation, judged by the protectors' records. Every message is recorded
-// at a quorum before it is signed, so any quorum that is read afterwards has it, or a later one of the same key. Pure.
+// at a quorum before it is signed, so any quorum that is read afterwards has it, or a later one of the same key. What
+// too many intact protectors lack was therefore never signed, whatever another one says. Pure.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +21,9 @@ enum class Signer : std::uint8_t {
 
 class SignatureRecords {
 public:
-    explicit SignatureRecords(const std::vector<protection::RecordedAttestations>& responses);
+    // `spare_protectors`: as RecordSource has it. No genuine record has a target after `latest`.
+    SignatureRecords(const std::vector<protection::RecordedAttestations>& responses, std::size_t spare_protectors,
+                     Epoch latest);
 
     // `data`: the attestation's data, SSZ-encoded. kOther is only meaningful if the records were read for all targets from
     // `target` on.
@@ -47,13 +50,25 @@ private:
         Root signing_root;
     };
 
+    struct Entry {
+        std::uint32_t message;  // index into messages_
+        std::uint16_t protector;
+        bool is_refuted{false};  // too many protectors have nothing as recent
+    };
+    using Entries = std::vector<Entry>;
+
+    std::size_t spare_protectors_;
     std::vector<Message> messages_;
-    std::unordered_map<PublicKey, std::vector<std::size_t>> by_key_;  // indices into messages_, one per protector
+    std::unordered_map<PublicKey, Entries> by_key_;
     std::vector<Epoch> floors_;
     std::optional<Slot> latest_own_slot_;
     Epoch highest_target_;
 
     [[nodiscard]] std::size_t index_of(const protection::RecordGroup& group);
+    [[nodiscard]] std::vector<const Message*> unrefuted(const PublicKey& key) const;
+    // Whether too many protectors with complete records of `target` have no entry for which `counts` is true.
+    template <class Predicate>
+    [[nodiscard]] bool too_many_lack(const Entries& entries, Epoch target, Predicate counts) const;
 };
 
 // `latest`: the key's latest block at each protector of a quorum.

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "shared/duties/fullest.hpp"
-
 namespace holdfast::validator {
 
 namespace {
@@ -98,7 +96,8 @@ Task<Result<void>> ChainReader::read(StakeStep step) {
     const Result<beacon::ChainBlock> block = co_await nodes_.node(node_).block(std::move(id), deadline());
     if (!block) co_return note_failure(block.error());
     const auto bits = block.value().object.find({"message", "body", "sync_aggregate", "sync_committee_bits"}).bytes;
-    chain_.sync_bits[std::get<Root>(step)] = duties::count_set_bits(bits);
+    const Slot slot{block.value().object.find({"message", "slot"}).as_uint()};
+    chain_.sync_bits[std::get<Root>(step)] = count_other_signers(bits, own_seats_(nodes_.spec().epoch_of(slot)));
     co_return success();
 }
 

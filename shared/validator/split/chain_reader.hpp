@@ -2,6 +2,7 @@
 // stays valid while new heads extend the chain. One call at a time.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <utility>
@@ -15,8 +16,12 @@ namespace holdfast::validator {
 
 class ChainReader {
 public:
+    // Our validators' positions in the sync committee of that epoch.
+    using OwnSeats = std::function<std::set<std::uint64_t>(Epoch)>;
+
     // The references must outlive the object.
-    ChainReader(Clock& clock, beacon::BeaconNodes& nodes) : clock_{clock}, nodes_{nodes} {}
+    ChainReader(Clock& clock, beacon::BeaconNodes& nodes, OwnSeats own_seats)
+        : clock_{clock}, nodes_{nodes}, own_seats_{std::move(own_seats)} {}
 
     // Selects the chain for the calls below, without a request. `sources`: the nodes that have it, at least one.
     void follow(const protection::ChainHead& head, const std::vector<std::size_t>& sources);
@@ -34,6 +39,7 @@ public:
 private:
     Clock& clock_;
     beacon::BeaconNodes& nodes_;
+    OwnSeats own_seats_;
     protection::ChainHead head_{};
     std::size_t node_{0};
     std::size_t failures_{0};  // each moves on to the next source

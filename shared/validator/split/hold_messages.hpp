@@ -1,4 +1,4 @@
-// A hold in the data directory, in heartbeats and in messages for the operator. Pure.
+// A hold in the data directory and at the protectors, in heartbeats and in messages for the operator. Pure.
 #pragma once
 
 #include <string>
@@ -18,19 +18,23 @@ struct SplitSide {
 };
 
 struct StoredHold {
-    static constexpr std::uint64_t kVersion = 1;
+    // Each slot has room for this many revisions, so they also rise when the stored ones are lost.
+    static constexpr std::uint64_t kRevisionsPerSlot = 1000;
 
     Root genesis_validators_root{};
     HoldState state{};
     SplitSide other{};  // during a hold
-    std::uint64_t version{kVersion};
+    std::uint64_t revision{0};
+    friend bool operator==(const StoredHold&, const StoredHold&) = default;
 };
 [[nodiscard]] std::string render_stored_hold(const StoredHold& stored);
-// kMalformed, also for another version.
+// Reads versions 1 and 2. kMalformed, also for another version.
 [[nodiscard]] Result<StoredHold> parse_stored_hold(std::string_view json);
 
-// For a heartbeat: "SINCE-PERCENT" or "accepted-SLOT", followed by "-COMMON_SLOT" if there is one. Empty without a hold or
-// suspension.
+// In the heartbeats of an instance that has yet to read the protectors' copies of its hold.
+inline constexpr std::string_view kUnknownHoldNote = "unknown";
+// For a heartbeat: "SINCE-PERCENT" or "accepted-SLOT", followed by "-COMMON_SLOT" if there is one. After that, a hold has the
+// slot of an acceptance, if any. Empty without either.
 [[nodiscard]] std::string render_hold_note(const HoldState& state);
 // Without a hold if the text is malformed.
 [[nodiscard]] HoldState parse_hold_note(std::string_view text);

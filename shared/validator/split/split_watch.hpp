@@ -8,9 +8,12 @@
 
 #include "shared/duties/attestation/source_guard.hpp"
 #include "shared/protection/quorum_client.hpp"
+#include "shared/protection/quorum_overlap.hpp"
 #include "shared/validator/health.hpp"
 #include "shared/validator/split/chain_reader.hpp"
-#include "shared/validator/split/hold_file.hpp"
+#include "shared/validator/split/hold_store.hpp"
+#include "shared/validator/split/other_instance.hpp"
+#include "shared/validator/split/slow_head.hpp"
 #include "shared/validator/split/split_options.hpp"
 #include "shared/validator/split/verified_head.hpp"
 
@@ -20,7 +23,7 @@ class SplitWatch final : public duties::SourceGuard {
 public:
     // The references must outlive the object, and the nodes must be connected.
     SplitWatch(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, protection::QuorumClient& quorum,
-               SplitOptions options, const StateDirectory& data_dir);
+               SplitOptions options, const StateDirectory& data_dir, ChainReader::OwnSeats own_seats);
 
     // Before anything else.
     Task<void> load();
@@ -30,14 +33,21 @@ public:
     void on_head(std::size_t node, const beacon::HeadEvent& event) { head_.on_head(node, event); }
 
     Task<std::optional<duties::HeldSource>> review(ethereum::AttestationData data, SteadyTime deadline) override;
-    // The operator's command. Returns a message, or kRefused if there is no hold or no head, or if the other instance
-    // follows a branch that was accepted.
-    Task<Result<std::string>> accept_branch(std::string by);
 
-    // For our heartbeats.
-    [[nodiscard]] const std::optional<protection::ChainHead>& head() const { return head_.head(); }
+    // What accept_branch() would accept now, for the operator to confirm.
+    struct Offer {
+        std::string message;
+        std::string head;  // identifies the offer
+    };
+    // kRefused if there is no hold or no head, or if the other instance follows a branch that was accepted.
+    [[nodiscard]] Result<Offer> offer_branch();
+    // The operator's command. `head` is that of the last offer, or empty for the present one. Returns a message.
+    Task<Result<std::string>> accept_branch(std::string by, std::string head);
+
+    // For our heartbeats. After an acceptance, it is the newest head that this covers.
+    [[nodiscard]] std::optional<protection::ChainHead> reported_head() const;
     [[nodiscard]] protection::SplitNote note() const;
-    // Nothing unless there is a hold or a suspension.
+    // Nothing unless there is a hold or an acceptance.
     [[nodiscard]] std::optional<HealthCheck> check() const;
     // Whether review() has withheld an attestation in this or the previous slot, and passed none since.
     [[nodiscard]] bool postpones() const { return withheld_in_ && now() <= *withheld_in_ + 1; }
@@ -45,14 +55,17 @@ public:
     [[nodiscard]] std::string other_hold() const;
     // Whether either instance has a hold that is not critical yet.
     [[nodiscard]] bool has_young_hold() const;
-    // Whether accept_branch() is in effect here, or at the other instance by its current heartbeat.
-    [[nodiscard]] bool accepted() const { return rule_.state().suspended; }
-    [[nodiscard]] bool other_accepted() const { return other_state().suspended; }
+    // Whether this instance follows a branch that the operator has accepted, or the other one by its current heartbeat.
+    [[nodiscard]] bool accepted() const { return follows_acceptance(rule_.state()); }
+    [[nodiscard]] bool other_accepted() const { return follows_acceptance(other_.state()); }
+    // Whether either instance has an acceptance, even if its nodes have left that branch.
+    [[nodiscard]] bool has_acceptance() const { return rule_.state().acceptance || other_.state().acceptance; }
 
 private:
     struct Heads {
         std::optional<protection::ChainHead> ours;
         std::optional<protection::ChainHead> theirs;
+        Relay relay{Relay::kConfirmed};
 
         [[nodiscard]] bool other_reports() const { return ours && theirs && theirs->slot <= ours->slot; }
         friend bool operator==(const Heads&, const Heads&) = default;
@@ -64,24 +77,22 @@ private:
     protection::QuorumClient& quorum_;
     SplitOptions options_;
     VerifiedHead head_{clock_, nodes_, slots_};
-    ChainReader reader_{clock_, nodes_};
-    HoldFile file_;
+    SlowHead slow_head_{clock_, nodes_};
+    ChainReader reader_;
+    HoldStore store_;
     HoldRule rule_{nodes_.spec().slots_per_epoch(), {}};
-
-    std::optional<SteadyTime> quorum_heard_at_;
-    SteadyTime quorum_heard_since_{};
-    bool silence_is_known_{false};                // a quorum of protectors has no current heartbeat of the other instance
-    std::optional<protection::Heartbeat> other_;  // while it is current
-    SteadyTime other_expires_{};
-    SplitSide other_side_;       // the last that is known
-    HoldState last_other_hold_;  // critical, and not known to have ended
+    OtherInstance other_{{quorum_.instance(), options_.ignored_instance}, protection::confirmations_needed(quorum_.quorum())};
 
     std::optional<ethereum::AttestationData> first_use_;  // the newest attestation whose source waits for a test
     Heads tested_{};
     StakeResult result_{StakeResult::Kind::kNoBlocks};  // for `tested_`
     Slot tested_in_{};
-    bool first_use_tested_{false};  // with `tested_`
-    bool in_doubt_{false};          // the latest comparison with the other instance has not passed
+    bool first_use_tested_{false};                       // with `tested_`
+    std::uint64_t decisions_{0};                         // made beside the tests; each outdates a running one
+    std::optional<protection::ChainHead> last_head_;     // also while our nodes report none
+    std::optional<protection::ChainHead> covered_head_;  // the newest that the acceptance is known to cover
+    std::optional<Acceptance> offered_;
+    bool is_hold_logged_{false};
     std::optional<Slot> withheld_in_;
     WorkSignal test_wanted_;
     Notifier test_done_;
@@ -89,29 +100,40 @@ private:
     [[nodiscard]] Slot now() const { return slots_.slot_at(clock_.now()); }
     // now(), but no earlier than our head. A hold that a slow clock has dated would seem old as soon as the clock is set.
     [[nodiscard]] Slot chain_slot() const;
-    [[nodiscard]] Heads heads() const;
-    [[nodiscard]] HoldState other_state() const;
-    [[nodiscard]] SplitSide own_side() const;
-    [[nodiscard]] std::string describe_own_hold() const;
-    [[nodiscard]] bool is_unverified(const ethereum::AttestationData& data);
-    [[nodiscard]] bool needs_heartbeats(const ethereum::AttestationData& data);
-    [[nodiscard]] bool must_wait(const ethereum::AttestationData& data);
-    [[nodiscard]] std::string describe_wait() const;
-    void follow_first_use();
-    void drop_first_use();
+    [[nodiscard]] const std::optional<protection::ChainHead>& head() const { return head_.head(); }
+    [[nodiscard]] Heads heads() const { return {head(), other_.head(), other_.relay()}; }
+
+    // split_watch.cpp: the heartbeats, the stored state and the attestations.
+    void on_recovered(const RecoveredHold& recovered, bool is_late);
     void read_heartbeats();
-    void on_quorum_heard();
+    void note_agreement();
+    void note_doubt();
     void store();
     Task<void> watch(Duration period);
+    [[nodiscard]] bool is_unverified(const ethereum::AttestationData& data);
+    [[nodiscard]] bool needs_protectors(const ethereum::AttestationData& data);
+    [[nodiscard]] bool must_wait(const ethereum::AttestationData& data);
+    Task<std::optional<duties::HeldSource>> decide(ethereum::AttestationData data, SteadyTime deadline);
+    Task<void> wait_for_test(ethereum::AttestationData data, SteadyTime deadline);
+    Task<bool> is_abandoned(ethereum::AttestationData data, SteadyTime deadline);
+
+    // split_watch_tests.cpp
     Task<void> run_tests();
     Task<StakeResult> test(Heads heads, bool for_first_use);
+    Task<StakeResult> test_acceptance(Heads heads, protection::ChainHead ours);
     Task<Result<bool>> is_on_our_chain(protection::ChainHead theirs);
     Task<Result<void>> check_common_block(Slot our_head);
     Task<bool> leaves_branch_untested(StakeResult result, std::vector<protection::ChainHead> spare_heads);
     Task<void> decide_first_use(ethereum::AttestationData data, protection::ChainHead tested, StakeResult result);
-    Task<std::optional<duties::HeldSource>> decide(ethereum::AttestationData data, SteadyTime deadline);
-    Task<void> wait_for_test(ethereum::AttestationData data, SteadyTime deadline);
-    Task<bool> is_abandoned(ethereum::AttestationData data, SteadyTime deadline);
+
+    // split_watch_reports.cpp
+    [[nodiscard]] bool follows_acceptance(const HoldState& state) const;
+    [[nodiscard]] bool concerns_operator() const;
+    [[nodiscard]] SplitSide own_side() const;
+    [[nodiscard]] std::string describe_own_hold() const;
+    [[nodiscard]] std::string describe_wait() const;
+    [[nodiscard]] Result<void> may_accept() const;
+    void log_hold();
 };
 
 }  // namespace holdfast::validator

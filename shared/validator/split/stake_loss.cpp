@@ -58,6 +58,18 @@ StakeStep compare_groups(const KnownChain& chain, const std::vector<Root>& befor
 
 }  // namespace
 
+std::uint64_t count_other_signers(std::span<const std::uint8_t> bits, const std::set<std::uint64_t>& own_seats) {
+    const std::uint64_t seats = 8 * bits.size();
+    std::uint64_t others = 0;
+    std::uint64_t signers = 0;
+    for (std::uint64_t seat = 0; seat < seats; ++seat) {
+        if (own_seats.contains(seat) && in_force(SafetyRule::kOwnSeatsAreLeftOut)) continue;
+        ++others;
+        signers += (bits[seat / 8] >> (seat % 8)) & 1U;
+    }
+    return others == 0 ? seats : signers * seats / others;
+}
+
 StakeStep next_step(const StakeTest& test, const KnownChain& chain) {
     const Slot common = test.common_slot.value_or(chain.head - std::min(chain.head.value, kSlotsBeforeMax));
     // A node that syncs again has yet to show which branch it follows.

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
+#include <span>
 #include <variant>
 
 #include "shared/base/types.hpp"
@@ -16,7 +18,7 @@ namespace holdfast::validator {
 struct KnownChain {
     Slot head{};
     std::map<Slot, std::optional<Root>> roots{};  // nothing: the slot is empty
-    std::map<Root, std::uint64_t> sync_bits{};    // how many are set
+    std::map<Root, std::uint64_t> sync_bits{};    // see count_other_signers()
 };
 
 struct StakeTest {
@@ -37,6 +39,10 @@ struct StakeResult {
 
 // The result, or a slot whose root is needed, or a block whose bits are needed.
 using StakeStep = std::variant<StakeResult, Slot, Root>;
+
+// The set `bits` of the other validators' seats, scaled to the whole committee. Our own seats say nothing about the network:
+// an instance on duty wastes them while its node is stuck.
+[[nodiscard]] std::uint64_t count_other_signers(std::span<const std::uint8_t> bits, const std::set<std::uint64_t>& own_seats);
 
 // Asks for no block that cannot change the result.
 [[nodiscard]] StakeStep next_step(const StakeTest& test, const KnownChain& chain);

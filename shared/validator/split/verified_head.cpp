@@ -104,6 +104,7 @@ Task<bool> VerifiedHead::agree_at(Slot slot, std::vector<std::size_t> nodes) {
             failed = true;
         }
     }
+    has_failed_ = failed;
     co_return adopt_known(slot, nodes) || failed;
 }
 
@@ -120,6 +121,7 @@ bool VerifiedHead::adopt_known(Slot slot, const std::vector<std::size_t>& nodes)
     if (!agreed) return false;
     head_ = protection::ChainHead{slot, *agreed};
     sources_ = having[*agreed];
+    has_failed_ = false;
     return true;
 }
 

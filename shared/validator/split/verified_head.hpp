@@ -26,6 +26,8 @@ public:
 
     // Nothing if too few nodes respond.
     [[nodiscard]] const std::optional<protection::ChainHead>& head() const { return head_; }
+    // Whether there is no head, or a newer one could not be read.
+    [[nodiscard]] bool is_lacking() const { return !head_ || has_failed_; }
     // The nodes that have head() in their chain, the best first.
     [[nodiscard]] const std::vector<std::size_t>& sources() const { return sources_; }
     // The known heads of the other responding nodes.
@@ -43,6 +45,7 @@ private:
     std::map<std::size_t, NodeChain> chains_;  // by node
     std::optional<protection::ChainHead> head_;
     std::vector<std::size_t> sources_;
+    bool has_failed_{false};
     WorkSignal wanted_;
 
     [[nodiscard]] std::vector<std::size_t> responding_nodes();

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "shared/protection/stops/disputes.hpp"
+
 namespace holdfast::protection {
 namespace {
 
@@ -32,6 +34,32 @@ TEST_F(ConfirmedLifts, OneProtectorHaltsButDoesNotLift) {
     hear({{key_lifted, key_lifted}});
     EXPECT_TRUE(known_.halts(kKey));
     EXPECT_TRUE(known_.halts(kUnlisted));
+}
+
+TEST_F(ConfirmedLifts, ASignedLiftCountsOnlyForWhatItNames) {
+    hear({{halted()}});
+    const auto hear_signed = [this](const SignedLift& lift) {
+        known_.merge(without_unconfirmed_lifts(known_, {{ended()}, {halted()}}, 2, kNow, {lift}));
+        return std::pair{known_.halts(kKey), known_.halts(kUnlisted)};
+    };
+    EXPECT_EQ(hear_signed({{kId + 1}, true}), std::pair(true, true));
+    EXPECT_EQ(hear_signed({{kId}, false, {kKey}}), std::pair(false, true));
+    EXPECT_EQ(hear_signed({{kId}, true}), std::pair(false, false));
+}
+
+TEST(ConfirmedDisputes, OneProtectorOpensButDoesNotEnd) {
+    const Dispute open{"primary", 320, Dispute::State::kOpen, std::vector(2, Dispute::Claim{{}, {Epoch{10}, {}}})};
+    Dispute resolved = open;
+    resolved.state = Dispute::State::kResolved;
+    Dispute last = open;
+    last.sequence = ~std::uint64_t{0};
+    const auto hear = [](const std::vector<Dispute>& known, const std::vector<std::vector<Dispute>>& copies) {
+        return without_unconfirmed_changes(known, copies, 2, Epoch{10}, 400).size();
+    };
+    EXPECT_EQ(hear({}, {{open}, {}}), 1U);
+    EXPECT_EQ(hear({}, {{last}, {}}), 0U);
+    EXPECT_EQ(hear({open}, {{resolved, resolved}, {open}}), 0U);
+    EXPECT_EQ(hear({open}, {{resolved}, {resolved}}), 2U);
 }
 
 TEST_F(ConfirmedLifts, TwoProtectorsLift) {

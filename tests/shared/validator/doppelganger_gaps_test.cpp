@@ -130,13 +130,33 @@ TEST_F(DoppelgangerGapTest, RestartCheckRequestsEachBlockOnce) {
     EXPECT_EQ(says[0].block_calls, 16U) << "slots 72 to 87";
 }
 
+TEST(OwnRecords, DoNotCountIfTooManyIntactProtectorsLackThem) {
+    const auto record = [](std::uint64_t target, bool own) {
+        const auto data = own ? std::make_shared<ethereum::AttestationData>() : nullptr;
+        return protection::RecordedAttestations{{{{{}, Epoch{target}, FakeChain::root(1, target)}, data, {key_of(0)}}}};
+    };
+    const auto read = [](const std::vector<protection::RecordedAttestations>& responses) {
+        const SignatureRecords records{responses, 1, Epoch{11}};
+        return std::pair{records.signer_of(key_of(0), Epoch{9}, std::vector<std::uint8_t>{1}), records.latest_own(key_of(0))};
+    };
+    const auto expected = [](Signer signer, std::uint64_t own) { return std::pair{signer, std::optional{Epoch{own}}}; };
+    const protection::RecordedAttestations old = record(8, true);
+    protection::RecordedAttestations rejoined = old;
+    rejoined.floor.target = Epoch{10};
+    EXPECT_EQ(read({old, old, record(10, true)}), expected(Signer::kOther, 8));
+    EXPECT_EQ(read({old, old, record(1000, false)}), expected(Signer::kOther, 8));
+    EXPECT_EQ(read({old, old, record(10, false)}), expected(Signer::kUnknown, 8));
+    EXPECT_EQ(read({old, record(10, true)}), expected(Signer::kUnknown, 10));
+    EXPECT_EQ(read({old, rejoined, record(10, true)}), expected(Signer::kUnknown, 10));
+}
+
 TEST(ImportedRecords, CountAtOneProtectorUnlessTheyRepeatOrYieldToAnOwnRecord) {
     const auto response = [](std::uint64_t target, std::uint64_t message, bool own) {
         const auto data = own ? std::make_shared<ethereum::AttestationData>() : nullptr;
         return protection::RecordedAttestations{{{{{}, Epoch{target}, FakeChain::root(1, message)}, data, {key_of(0)}}}};
     };
     const auto raised = [](const std::vector<protection::RecordedAttestations>& responses) {
-        return SignatureRecords{responses}.raised_by_import(key_of(0));
+        return SignatureRecords{responses, 1, Epoch{11}}.raised_by_import(key_of(0));
     };
     const protection::RecordedAttestations own = response(9, 1, true);
     EXPECT_EQ(raised({own, own, response(10, 2, false)}), Epoch{10});

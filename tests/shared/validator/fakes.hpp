@@ -118,6 +118,11 @@ public:
         }
         co_return decision;
     }
+    Task<Result<std::string>> exchange_split_state(std::size_t /*protector*/, std::string state,
+                                                   SteadyTime /*deadline*/) override {
+        co_return state;
+    }
+    [[nodiscard]] std::size_t spare_protectors() const override { return 1; }
     Task<Result<protection::Promise>> acquire(SteadyTime /*deadline*/) override {
         ++acquires;
         if (promise) fence.reset();
@@ -137,7 +142,9 @@ public:
     Task<Result<std::vector<protection::RecordedAttestations>>> recorded_attestations(protection::RecordQuery query,
                                                                                       SteadyTime /*deadline*/) override {
         if (!available) co_return failure(ErrorCode::kUnavailable, "protector 2: connection refused");
-        co_return std::vector(quorum(), records_for(query));
+        std::vector responses(quorum(), records_for(query));
+        for (std::size_t i = 0; i < responses.size(); ++i) responses[i].protector = "p" + std::to_string(i + 1);
+        co_return responses;
     }
     [[nodiscard]] protection::RecordedAttestations records_for(const protection::RecordQuery& query) const {
         protection::RecordedAttestations all{groups, floor, {}};

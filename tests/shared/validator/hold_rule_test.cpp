@@ -5,7 +5,8 @@
 
 #include <random>
 
-#include "shared/validator/split/hold_messages.hpp"
+#include "shared/validator/split/hold_recovery.hpp"
+#include "shared/validator/split/other_instance.hpp"
 
 namespace holdfast::validator {
 namespace {
@@ -15,6 +16,8 @@ using StakeKind = StakeResult::Kind;
 constexpr int kNoBlock = -1;
 constexpr StakeResult kStakeLost{StakeKind::kLost, 25};
 constexpr StakeResult kStakeKept{StakeKind::kKept};
+constexpr OtherReport kOtherReports{true, true};
+constexpr OtherReport kOtherIsSilent{};
 
 struct StakeRun {
     StakeResult result;
@@ -47,10 +50,12 @@ Root block_of_slot(std::uint64_t slot) {
 
 void share_block(HoldRule& rule, std::uint64_t slot) { rule.on_common_head(Slot{slot}, block_of_slot(slot)); }
 
+protection::ChainHead head_in(std::uint64_t slot) { return {Slot{slot}, block_of_slot(slot)}; }
+
 HoldRule held_since_slot_100(std::uint64_t common) {
     HoldRule rule{32, {}};
     share_block(rule, common);
-    rule.on_test(kStakeLost, true, Slot{100});
+    rule.on_test(kStakeLost, kOtherReports, Slot{100});
     return rule;
 }
 
@@ -115,13 +120,13 @@ TEST(StakeLoss, ReadingFewerBlocksChangesNoResult) {
 
 TEST(HoldRule, BeginsOnlyWithACommonSlotAndAReport) {
     HoldRule rule{32, {}};
-    rule.on_test(kStakeLost, true, Slot{100});
+    rule.on_test(kStakeLost, kOtherReports, Slot{100});
     EXPECT_FALSE(rule.state().hold);
     share_block(rule, 90);
-    rule.on_test(kStakeLost, false, Slot{100});
-    rule.on_test({}, true, Slot{100});
+    rule.on_test(kStakeLost, kOtherIsSilent, Slot{100});
+    rule.on_test({}, kOtherReports, Slot{100});
     EXPECT_FALSE(rule.state().hold);
-    rule.on_test(kStakeLost, true, Slot{101});
+    rule.on_test(kStakeLost, kOtherReports, Slot{101});
     EXPECT_EQ(rule.state().hold, (Hold{Slot{101}, 25}));
 }
 
@@ -146,12 +151,12 @@ TEST(HoldRule, WithoutACommonBlockEverySourceIsNewUntilThereIsOneAgain) {
     for (std::uint64_t slot = 60; slot <= 95; ++slot) share_block(rule, slot);
     while (rule.state().shared_slot()) rule.on_common_block_lost();
     EXPECT_EQ(rule.state().common_slot, Slot{91});
-    rule.on_test(kStakeLost, true, Slot{100});
+    rule.on_test(kStakeLost, kOtherReports, Slot{100});
     const HoldState state = parse_stored_hold(render_stored_hold({Root{}, rule.state()})).value().state;
     HoldRule restarted{32, state};
     restarted.on_other_state({Slot{95}});
     share_block(restarted, 5);
-    EXPECT_TRUE(restarted.refuses(Epoch{0}));
+    EXPECT_TRUE(restarted.refuses(Epoch{0}, Slot{9000}));
     EXPECT_EQ(render_hold_note(restarted.state()), "100-25");
     share_block(restarted, 101);
     EXPECT_EQ(restarted.state().shared_slot(), Slot{101});
@@ -159,13 +164,13 @@ TEST(HoldRule, WithoutACommonBlockEverySourceIsNewUntilThereIsOneAgain) {
 
 TEST(HoldRule, EndsOnlyWhenTheTestPasses) {
     HoldRule rule = held_since_slot_100(90);
-    rule.on_test(kStakeLost, false, Slot{9000});
-    rule.on_test({}, true, Slot{9001});
-    rule.on_test({StakeKind::kNoBlocks}, false, Slot{9001});
+    rule.on_test(kStakeLost, kOtherIsSilent, Slot{9000});
+    rule.on_test({}, kOtherReports, Slot{9001});
+    rule.on_test({StakeKind::kNoBlocks}, kOtherIsSilent, Slot{9001});
     EXPECT_EQ(rule.state().hold, (Hold{Slot{100}, 25}));
     share_block(rule, 9000);
-    rule.on_test(kStakeKept, false, Slot{9002});
-    EXPECT_FALSE(rule.refuses(Epoch{280}));
+    rule.on_test(kStakeKept, kOtherIsSilent, Slot{9002});
+    EXPECT_FALSE(rule.refuses(Epoch{280}, Slot{9000}));
     EXPECT_TRUE(rule.may_be_abandoned(Slot{9002}, Epoch{2}));
     EXPECT_FALSE(rule.may_be_abandoned(Slot{9002}, Epoch{1}));
     EXPECT_FALSE(rule.may_be_abandoned(Slot{9003}, Epoch{280}));
@@ -174,7 +179,7 @@ TEST(HoldRule, EndsOnlyWhenTheTestPasses) {
 TEST(HoldRule, ReturningStakeEndsAYoungHoldButNoCriticalOne) {
     for (const std::uint64_t slot : {107U, 108U}) {
         HoldRule rule = held_since_slot_100(90);
-        rule.on_test(kStakeKept, true, Slot{slot});
+        rule.on_test(kStakeKept, kOtherReports, Slot{slot});
         EXPECT_EQ(rule.state().hold.has_value(), slot == 108);
     }
 }
@@ -184,19 +189,16 @@ TEST(HoldRule, ACriticalHoldEndsOnceTheOtherInstanceHasFollowedTheLoss_AlsoAfter
     for (const std::uint64_t slot : {90U, 97U, 100U}) {
         share_block(rule, slot);
         rule = HoldRule{32, parse_stored_hold(render_stored_hold({Root{}, rule.state()})).value().state};
-        rule.on_test(kStakeKept, true, Slot{200});
+        rule.on_test(kStakeKept, kOtherReports, Slot{200});
         EXPECT_EQ(rule.state().hold.has_value(), slot < 100) << slot;
     }
 }
 
-TEST(HoldRule, AHoldFromADamagedFileEndsByAnyPassUntilALossIsMeasured) {
-    for (const bool measured : {false, true}) {
+TEST(HoldRule, AHoldFromADamagedFileHasTheSameLifetime) {
+    for (const std::uint64_t slot : {107U, 108U}) {
         HoldRule rule{32, {std::nullopt, Hold{Slot{100}}}};
-        rule.on_test(kStakeLost, false, Slot{101});
-        share_block(rule, 90);
-        if (measured) rule.on_test(kStakeLost, true, Slot{102});
-        rule.on_test(kStakeKept, true, Slot{200});
-        EXPECT_EQ(rule.state().hold.has_value(), measured);
+        rule.on_test(kStakeKept, kOtherIsSilent, Slot{slot});
+        EXPECT_EQ(rule.state().hold.has_value(), slot == 108);
     }
 }
 
@@ -217,62 +219,147 @@ TEST(HoldRule, ANewSourceNeedsAPassedTestAndAnOldOneAReadableTest) {
 
 TEST(HoldRule, AHoldDatesFromTheWaitForItsTest) {
     HoldRule rule{32, {Slot{90}}};
-    rule.on_postponed(Slot{100});
-    rule.on_test(kStakeLost, true, Slot{104});
+    rule.on_doubt(Slot{100});
+    rule.on_test(kStakeLost, kOtherReports, Slot{104});
     EXPECT_EQ(rule.state().hold, (Hold{Slot{100}, 25}));
 }
 
-TEST(HoldRule, APostponementOfEightSlotsIsACriticalHoldThatAPassedTestEnds) {
+TEST(HoldRule, ADoubtThatOutlastsItsSlotIsAHoldWithTheSameLifetime) {
     HoldRule waiting{32, {Slot{90}}};
-    waiting.on_postponed(Slot{100});
-    waiting.on_postponed(Slot{107});
-    EXPECT_FALSE(waiting.state().hold);
-    EXPECT_TRUE(HoldRule{waiting}.suspend({}, Slot{107}));
-    waiting.on_postponed(Slot{108});
+    waiting.on_doubt(Slot{100});
+    EXPECT_FALSE(waiting.needs_storing({Slot{90}}));
+    waiting.on_doubt(Slot{101});
     EXPECT_EQ(waiting.state().hold, Hold{Slot{100}});
-    HoldRule restarted{32, parse_stored_hold(render_stored_hold({Root{}, waiting.state()})).value().state};
-    restarted.on_test(kStakeKept, false, Slot{110});
-    EXPECT_FALSE(restarted.state().hold);
-    waiting.on_test(kStakeLost, true, Slot{110});
-    waiting.on_test(kStakeKept, true, Slot{111});
-    EXPECT_EQ(waiting.state().hold, (Hold{Slot{100}, 25}));
+    EXPECT_FALSE(waiting.test_permits({}, Epoch{3}));
+    for (const std::uint64_t slot : {107U, 108U}) {
+        HoldRule restarted{32, parse_stored_hold(render_stored_hold({Root{}, waiting.state()})).value().state};
+        restarted.on_test(kStakeKept, kOtherReports, Slot{slot});
+        EXPECT_EQ(restarted.state().hold.has_value(), slot == 108);
+    }
+}
+
+TEST(HoldRule, APostponedAttestationIsAHoldAtOnce) {
+    HoldRule rule{32, {Slot{90}}};
+    rule.on_postponed(Slot{100});
+    EXPECT_TRUE(rule.needs_storing({Slot{90}}));
 }
 
 TEST(HoldRule, RefusesEpochsThatEndAfterTheCommonSlot) {
-    EXPECT_FALSE(held_since_slot_100(94).refuses(Epoch{1}));
-    EXPECT_TRUE(held_since_slot_100(94).refuses(Epoch{2}));
-    EXPECT_FALSE(held_since_slot_100(95).refuses(Epoch{2}));
-    EXPECT_TRUE(held_since_slot_100(95).refuses(Epoch{3}));
-    EXPECT_TRUE((HoldRule{32, {std::nullopt, Hold{}}}.refuses(Epoch{0})));
+    EXPECT_FALSE(held_since_slot_100(94).refuses(Epoch{1}, Slot{9000}));
+    EXPECT_TRUE(held_since_slot_100(94).refuses(Epoch{2}, Slot{9000}));
+    EXPECT_FALSE(held_since_slot_100(95).refuses(Epoch{2}, Slot{9000}));
+    EXPECT_TRUE(held_since_slot_100(95).refuses(Epoch{3}, Slot{9000}));
+    EXPECT_TRUE((HoldRule{32, {std::nullopt, Hold{}}}.refuses(Epoch{0}, Slot{9000})));
 }
 
 TEST(HoldRule, IsCriticalAfterEightSlotsOfACorrectedClock) {
     EXPECT_FALSE(Hold{Slot{100}}.is_critical(Slot{107}));
     EXPECT_TRUE(Hold{Slot{100}}.is_critical(Slot{108}));
     HoldRule rule = held_since_slot_100(10);
-    rule.on_test(kStakeLost, true, Slot{20});
+    rule.on_test(kStakeLost, kOtherReports, Slot{20});
     EXPECT_EQ(rule.state().hold, (Hold{Slot{20}, 25}));
 }
 
-TEST(HoldRule, ASuspensionLastsUntilTheCommonSlotRises) {
-    EXPECT_FALSE((HoldRule{32, {}}.suspend({}, Slot{110})));
+TEST(HoldRule, AnAcceptanceLastsUntilBothShareANewerBlock) {
     HoldRule rule = held_since_slot_100(90);
-    EXPECT_TRUE(rule.suspend({}, Slot{110}));
-    for (const std::uint64_t slot : {5U, 90U, 91U}) {
+    rule.accept(rule.offer(head_in(105), true, Slot{110}), {}, Slot{110});
+    for (const std::uint64_t slot : {5U, 91U, 105U, 106U}) {
         share_block(rule, slot);
-        rule.on_test(kStakeLost, true, Slot{110});
-        EXPECT_EQ(rule.refuses(Epoch{3}), slot == 91);
+        EXPECT_EQ(rule.state().acceptance.has_value(), slot != 106);
     }
 }
 
-TEST(HoldRule, TwoSuspensions_TheLaterOneCountsEvenWithASlowClock) {
+TEST(HoldRule, AnAcceptanceNamesTheFirstAndLastBlockOfTheOtherBranch) {
+    HoldRule rule = held_since_slot_100(90);
+    for (std::uint64_t slot = 80; slot <= 200; ++slot) rule.on_other_head(head_in(slot));
+    EXPECT_EQ(rule.offer(head_in(90), true, Slot{200}), (Acceptance{{}, head_in(90), {head_in(91), head_in(200)}}));
+    const protection::ChainHead until_now{Slot{199}, block_of_slot(90)};
+    EXPECT_EQ(held_since_slot_100(90).offer(head_in(90), false, Slot{200}).head, until_now);
+}
+
+TEST(HoldRule, LeavingTheAcceptedBranchIsAHoldThatOnlyTheReturnEnds) {
+    HoldRule rule = held_since_slot_100(90);
+    rule.on_other_head(head_in(111));
+    rule.accept(rule.offer(head_in(105), true, Slot{111}), {}, Slot{111});
+    EXPECT_FALSE(rule.other_has_verified(block_of_slot(111)));
+    rule.on_doubt(Slot{112});
+    rule.on_doubt(Slot{113});
+    HoldRule restarted{32, parse_stored_hold(render_stored_hold({Root{}, rule.state()})).value().state};
+    EXPECT_EQ(restarted.state(), rule.state());
+    EXPECT_TRUE(restarted.refuses(Epoch{3}, Slot{200}));
+    restarted.on_test(kStakeKept, kOtherIsSilent, Slot{200});
+    EXPECT_FALSE(restarted.state().hold);
+}
+
+TEST(HoldRule, TheOtherInstancesAcceptanceOutweighsTheStakeOnOurBranch) {
+    HoldRule rule{32, {Slot{90}}};
+    rule.on_test(kStakeKept, {true, true, Slot{105}}, Slot{110});
+    rule.on_test(kStakeKept, kOtherIsSilent, Slot{111});
+    EXPECT_TRUE(rule.refuses(Epoch{3}, Slot{111}));
+}
+
+TEST(HoldRule, TwoAcceptances_TheLaterOneCountsEvenWithASlowClock) {
     HoldRule first = held_since_slot_100(90);
     HoldRule second{32, {Slot{90}}};
-    ASSERT_TRUE(first.suspend(second.state(), Slot{110}));
-    ASSERT_TRUE(second.suspend(first.state(), Slot{105}));
+    first.accept({}, second.state(), Slot{110});
+    second.accept({}, first.state(), Slot{105});
     EXPECT_FALSE(second.yield_to(first.state(), Slot{111}));
     EXPECT_TRUE(first.yield_to(second.state(), Slot{111}));
-    EXPECT_TRUE(first.refuses(Epoch{2}));
+    EXPECT_FALSE(first.test_permits(kStakeLost, Epoch{2}));
+    EXPECT_EQ(first.state().hold, Hold{Slot{111}});
+}
+
+TEST(HoldRule, ALoneCopyEndsWithAPassedTestUntilASecondOneArrives) {
+    const HoldState copy = held_since_slot_100(90).state();
+    HoldRule rule{32, copy, true};
+    EXPECT_FALSE(rule.may_be_stored());
+    rule.on_test(kStakeKept, kOtherIsSilent, Slot{200});
+    EXPECT_FALSE(rule.state().hold);
+    rule.on_late_copy(copy, false, Slot{200});
+    rule.on_test(kStakeKept, kOtherIsSilent, Slot{201});
+    EXPECT_EQ(rule.state().hold, copy.hold);
+}
+
+TEST(HoldRecovery, OneProtectorKeepsAHoldButEndsNone) {
+    const StoredHold restored{Root{}, {Slot{60}}, {}, 1};
+    const StoredHold held{Root{}, held_since_slot_100(90).state(), {}, 2};
+    const StoredHold ended{Root{}, {Slot{150}}, {}, 3};
+    const auto recover = [](const StoredHold& file, const std::vector<StoredHold>& copies) {
+        return recover_hold(file, copies, 2, Slot{200});
+    };
+    EXPECT_EQ(recover(restored, {held, held, ended}), RecoveredHold{held});
+    EXPECT_EQ(recover(held, {ended}), RecoveredHold{held});
+    EXPECT_EQ(recover(held, {held, ended, ended}), RecoveredHold{ended});
+    EXPECT_EQ(recover(ended, {held, held}), RecoveredHold{ended});
+    const RecoveredHold lone = recover({}, {ended, held});
+    EXPECT_TRUE(lone.is_lone_copy);
+    EXPECT_EQ(lone.stored.state, held.state);
+}
+
+TEST(HoldRecovery, OneProtectorSuppliesNoAcceptanceAndNoFutureSlot) {
+    const StoredHold planted{Root{}, {Slot{9999}, std::nullopt, Acceptance{Slot{150}}}, {}, 9};
+    EXPECT_EQ(recover_hold({}, {planted}, 2, Slot{200}).stored.state, HoldState{});
+}
+
+TEST(OtherInstance, AHeadIsConfirmedByTwoProtectors) {
+    const auto heard = [](std::uint64_t slot, int age_ms) {
+        return std::vector{protection::Heard{{"secondary", 1, false, true, head_in(slot)}, std::chrono::milliseconds{age_ms}}};
+    };
+    const auto relayed = [](const protection::HeartbeatChannel::Lists& lists) {
+        OtherInstance other{{"primary"}, 2};
+        other.update(lists, SteadyTime{}, Slot{100}, true);
+        return std::pair{other.head().value_or(protection::ChainHead{}).slot.value, other.relay()};
+    };
+    EXPECT_EQ(relayed({heard(100, 0), heard(90, 400), heard(90, 500)}), std::pair(90UL, Relay::kConfirmed));
+    EXPECT_EQ(relayed({heard(100, 0), heard(90, 400)}), std::pair(90UL, Relay::kContradicted));
+    EXPECT_EQ(relayed({heard(100, 0), {}, heard(90, 4000)}), std::pair(100UL, Relay::kSole));
+}
+
+TEST(StakeLoss, LeavesOutOurOwnSeats) {
+    const std::vector<std::uint8_t> bits{0x00, 0xFF, 0xFF, 0x0F};
+    EXPECT_EQ(count_other_signers(bits, {}), 20U);
+    EXPECT_EQ(count_other_signers(bits, {0, 1, 2, 3, 4, 5, 6, 7}), 26U);
+    EXPECT_EQ(count_other_signers(std::vector<std::uint8_t>{0}, {0, 1, 2, 3, 4, 5, 6, 7}), 8U);
 }
 
 TEST(HoldRule, IsStoredAtEachChangeOfTheHoldAndOncePerEpoch) {
@@ -281,21 +368,21 @@ TEST(HoldRule, IsStoredAtEachChangeOfTheHoldAndOncePerEpoch) {
     EXPECT_TRUE(free.needs_storing({Slot{63}}));
     EXPECT_FALSE(free.needs_storing({Slot{64}}));
     EXPECT_TRUE(free.needs_storing({Slot{95}, Hold{}}));
-    EXPECT_TRUE(free.needs_storing({Slot{95}, std::nullopt, true}));
+    EXPECT_TRUE(free.needs_storing({Slot{95}, std::nullopt, Acceptance{}}));
     EXPECT_TRUE(held_since_slot_100(95).needs_storing(free.state()));
     EXPECT_TRUE(held_since_slot_100(95).needs_storing(held_since_slot_100(94).state()));
 }
 
 TEST(HoldMessages, TheFileIsUsedWholeOrNotAtAll) {
-    const StoredHold stored{Root{}, held_since_slot_100(90).state(), {"secondary", "Teku at http://b:1"}};
-    const std::string text = R"({"version":1,"genesis_validators_root":")" + to_hex(Root{}) +
+    const StoredHold stored{Root{}, held_since_slot_100(90).state(), {"secondary", "Teku at http://b:1"}, 7};
+    const std::string text = R"({"version":2,"revision":"7","genesis_validators_root":")" + to_hex(Root{}) +
                              R"(","common_slot":"90","common_root":")" + to_hex(block_of_slot(90)) +
                              R"(","hold":{"since_slot":"100","lost_percent":"25"},"suspended":false,)"
                              R"("other_instance":"secondary","other_nodes":"Teku at http://b:1"})";
     EXPECT_EQ(render_stored_hold(stored), text + "\n");
     EXPECT_EQ(parse_stored_hold(text).value().state, stored.state);
     for (std::size_t size = 0; size < text.size(); ++size) EXPECT_FALSE(parse_stored_hold(text.substr(0, size)));
-    EXPECT_FALSE(parse_stored_hold(std::string{text}.replace(text.find('1'), 1, "2")));
+    EXPECT_FALSE(parse_stored_hold(std::string{text}.replace(text.find('2'), 1, "3")));
     EXPECT_FALSE(parse_stored_hold(std::string{text}.replace(text.find("hold"), 1, "x")));
 }
 
@@ -304,7 +391,7 @@ TEST(HoldMessages, AMalformedNoteIsNoHold) {
     EXPECT_EQ(render_hold_note(state), "100-25-90");
     EXPECT_EQ(parse_hold_note("100-25-90"), state);
     EXPECT_EQ(parse_hold_note("100-25"), (HoldState{std::nullopt, state.hold}));
-    const HoldState accepted{Slot{90}, std::nullopt, true, Slot{110}};
+    const HoldState accepted{Slot{90}, std::nullopt, Acceptance{Slot{110}}};
     EXPECT_EQ(render_hold_note(accepted), "accepted-110-90");
     EXPECT_EQ(parse_hold_note("accepted-110-90"), accepted);
     for (const char* text : {"", "100", "-", "100-101-90", "a-b"}) EXPECT_FALSE(parse_hold_note(text).hold) << text;

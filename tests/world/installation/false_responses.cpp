@@ -6,7 +6,9 @@
 #include "shared/protection/stops/dispute_messages.hpp"
 #include "shared/protection/stops/halt_messages.hpp"
 #include "shared/protection/stops/halts.hpp"
+#include "shared/protection/stops/split_state_messages.hpp"
 #include "shared/protection/wire.hpp"
+#include "shared/validator/split/hold_messages.hpp"
 
 namespace holdfast::world {
 
@@ -32,6 +34,7 @@ public:
         if (url_.contains("halted=")) return edit(protection::parse_halts_response, &Falsifier::halts);
         if (url_.contains("/v1/heartbeats")) return edit(protection::parse_heartbeat_answer, &Falsifier::heartbeats);
         if (url_.contains("/v1/disputes")) return edit(protection::parse_disputes_response, &Falsifier::disputes);
+        if (url_.contains(protection::kSplitStatesPath)) return edit(protection::parse_split_state_response, &Falsifier::hold);
         if (url_.contains("/v1/generations")) return edit(protection::parse_acquire_answer, &Falsifier::promise);
         if (url_.contains("/v1/status")) return edit(protection::parse_status_answer, &Falsifier::status);
         if (url_.contains("/v1/peers")) return edit(protection::parse_peer_answer, &Falsifier::peer);
@@ -106,6 +109,13 @@ private:
         const std::vector<protection::Dispute::Claim> claims(2, {{}, {epoch_, {}}});
         response.disputes = {{"primary", slot_.value, protection::Dispute::State::kOpen, claims},
                              {"secondary", kFalseNumber, protection::Dispute::State::kOpen, claims}};
+    }
+
+    void hold(protection::SplitStateResponse& response) const {
+        validator::StoredHold stored{world_.chain().genesis_validators_root(), {slot_}, {}, kFalseNumber};
+        if (tells(FalseReport::kHoldCopies)) response.state = validator::render_stored_hold(stored);
+        stored.state.hold = validator::Hold{slot_ - validator::Hold::kCriticalSlots, 25};
+        if (tells(FalseReport::kPlantedHold)) response.state = validator::render_stored_hold(stored);
     }
 
     void generation(protection::Tenure& tenure) const {
