@@ -144,7 +144,8 @@ void Coordinator::on_polled(const PairReport& report, Moment now) {
 }
 
 PairReport Coordinator::report() const {
-    PairReport report{role_.last_move(), role_.branch_chosen()};
+    // A poll is quicker than the heartbeats, which also tell of an acceptance.
+    PairReport report{role_.last_move(), role_.branch_chosen() || (role_.on_duty() && duty_.accepted_branch().ours)};
     report.backs_off = role_.backs_off();
     if (checks_.all().empty()) return report;
     report.needed_hosts = duty_.needed_hosts();
@@ -351,7 +352,7 @@ validator::HealthCheck Coordinator::check_pair_chain() const {
     std::string detail = comparison.conflict;
     if (comparison.ours.behind || comparison.peer.behind)
         detail += "; the branch of " + std::string{comparison.ours.behind ? names.ours : names.peer} + " has fewer blocks";
-    if (role_.branch_chosen() || role_.last_poll().branch_chosen)
+    if (role_.branch_chosen() || (role_.last_poll().branch_chosen && !duty_.accepted_branch().peer))
         detail += "; duty stays where --force moved it, until you force it back";
     return {Check::kPairChain, false, detail};
 }

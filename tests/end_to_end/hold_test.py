@@ -416,6 +416,19 @@ class WithWitness(SplitTest):
         self.assert_attests(55, 60)
         self.assertEqual([hold_of(instance) for instance in self.pair.both], ["none", "none"])
 
+    def test_a_restarted_primary_leaves_duty_with_the_accepted_secondary(self) -> None:
+        self.until(4)
+        self.split(0, valid_blocks=25)
+        self.until(34)
+        self.secondary.must("accept-branch")
+        self.until(37)
+        generation = self.secondary.health()["generation"]
+        for slot in range(38, 50, 2):
+            self.chain.time.wait_slot(START + slot, slot % 7 / 7)
+            self.restart(self.primary)
+        self.until(51)
+        self.assertEqual((self.pair.holder(), self.secondary.health()["generation"]), (self.secondary, generation))
+
     def test_an_accepted_block_does_not_cover_the_branch_with_its_invalid_payload(self) -> None:
         self.until(12)
         self.branch(1, nodes=[0], participation=75, block_percent=100, invalid_payload=True)

@@ -56,6 +56,7 @@ scenario_test(enumerated_scenarios --enumerate --count 15 --keep-going)
 # The node on duty is stuck, in both roles.
 scenario_test(fault_cost_by_role --costs --first 34 --count 1)
 scenario_test(late_node_study --study late-node --count 1)
+scenario_test(wrong_witness_study --study wrong-witness --count 7)
 scenario_test(spare_client_study --study spare-client --count 6)
 scenario_test(spare_block_imported_at_one_protector --study spare-client --first 108 --count 1)
 scenario_test(spare_import_of_an_approved_target --study spare-client --first 200 --count 1)

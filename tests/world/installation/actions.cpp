@@ -90,7 +90,7 @@ Task<void> perform(Installation& installation, SpareClient& spare, const Action&
         case kResume: return resume_failover(installation, at);
         case kMaintain: return maintain_instance(installation, at, action.amount);
         case kDismiss: return run_protection(installation, Act::Kind::kDismiss, bit_of(at), "dismiss " + instance_name(at));
-        case kAcceptBranch: return accept_valid_branch(installation, at);
+        case kAcceptBranch: return accept_branch(installation, at, action.amount == 1);
         case kBackupRestore: return restore_backup(installation, at, action.amount);
         case kImport: return import_into_folders(installation, at, keys, history);
         case kApiImport: return import_through_api(installation, at, keys, history);

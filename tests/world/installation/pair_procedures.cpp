@@ -70,16 +70,16 @@ Task<void> resume_failover(Installation& installation, std::size_t at) {
     act.finish(output.ok());
 }
 
-Task<void> accept_valid_branch(Installation& installation, std::size_t at) {
+Task<void> accept_branch(Installation& installation, std::size_t at, bool mistaken) {
     const auto is_valid = [&](std::size_t node) {
         return installation.world.chain().simulation().node(node).head().branch == 0;
     };
-    if (!installation.hosts.instances[at].running() || !std::ranges::all_of(installation.scenario.nodes_of(at), is_valid))
-        co_return;
+    const bool is_right = std::ranges::all_of(installation.scenario.nodes_of(at), is_valid);
+    if (!installation.hosts.instances[at].running() || (!is_right && !mistaken)) co_return;
     const OpenAct act{installation.world, Act::Kind::kAcceptBranch, bit_of(at)};
     const std::string command = "accept-branch";
     const Shell::Output output = co_await command_instance(installation, at, command);
-    act.finish(output.ok());
+    act.finish(output.ok() && is_right);
 }
 
 Task<void> stop_and_wait(Installation& installation, Service& service) {

@@ -9,8 +9,8 @@ namespace holdfast::world {
 Task<void> move_duty(Installation& installation, std::size_t at, std::size_t to, bool forced);
 // For `slots` slots; 0: until it is resumed.
 Task<void> pause_failover(Installation& installation, std::size_t at, std::uint64_t slots);
-// Only if the instance's nodes follow the valid branch. The command is refused without a hold.
-Task<void> accept_valid_branch(Installation& installation, std::size_t at);
+// Only if the instance's nodes follow the valid branch, unless the operator is `mistaken`. It is refused without a hold.
+Task<void> accept_branch(Installation& installation, std::size_t at, bool mistaken);
 Task<void> resume_failover(Installation& installation, std::size_t at);
 Task<void> stop_and_wait(Installation& installation, Service& service);
 // Stops the instance for `slots` slots, with duty at the other one.
