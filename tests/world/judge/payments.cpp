@@ -59,6 +59,12 @@ std::string judge_payments(const Facts& facts) {
                  slot < block.slot; ++slot)
                 valid.merge(valid_recipients(facts.recording, block.key, start_of(slot)));
         }
+        // A node accepts no preferences once their slot has begun, so one that was down until then pays its own address.
+        const auto was_down = [&](std::size_t node) {
+            return facts.scenario.find(FaultKind::kNodeDown, node, start_of(block.slot), start_of(block.slot)) != nullptr;
+        };
+        if (facts.scenario.is_gloas(block.slot) && std::ranges::all_of(facts.scenario.nodes_of(block.instance), was_down))
+            valid.insert(0);
         if (!valid.contains(block.fee_recipient)) {
             return "paid: wrong fee recipient: " + std::to_string(block.fee_recipient) + " in " + which;
         }
