@@ -133,7 +133,8 @@ Task<bool> DutyOutlook::ask_all() {
     bool all = true;
     const Epoch epoch = parts_.epoch_of(now());
     if (needs(epoch)) all = co_await ask(epoch);
-    if (may_ask_next()) {
+    // A try without a usable node would leave the next epoch's first proposals without preferences.
+    if (may_ask_next() && parts_.nodes.fit_count() > 0) {
         tried_next_ = now();
         const bool known = co_await ask(parts_.epoch_of(now()) + 1);
         static_cast<void>(known);
