@@ -396,6 +396,31 @@ class WithWitness(SplitTest):
         self.assert_held(32, 70)
         self.assertEqual((hold_of(self.primary), "info" in self.notified()), ("critical", False))
 
+    def damage_disk(self, instance: Instance) -> None:
+        """The protector on the instance's machine responds first."""
+        protector = self.protectors[self.pair.both.index(instance)]
+        instance.kill()
+        protector.kill()
+        for file in self.file_of(instance), pathlib.Path(protector.data, "split-states.json"):
+            file.write_text("")
+        protector.launch().ready()
+        instance.start()
+
+    def test_a_damaged_disk_ends_no_hold(self) -> None:
+        self.hold_at_primary()
+        self.branch(1, participation=100)
+        self.until(34)
+        self.damage_disk(self.primary)
+        self.assert_held(32, 70)
+        self.assertEqual(hold_of(self.primary), "critical")
+
+    def test_a_damaged_disk_ends_no_acceptance(self) -> None:
+        self.accept_at_secondary()
+        self.chain.faults(0, down=True)
+        self.damage_disk(self.secondary)
+        self.until(40)
+        self.assertIn("has accepted", check_of(self.secondary.health(), "chain_split")["detail"])
+
     def test_an_instance_without_a_data_directory_keeps_its_hold(self) -> None:
         at = self.primary.argv.index("--data-dir")
         del self.primary.argv[at:at + 2]

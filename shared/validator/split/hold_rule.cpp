@@ -53,11 +53,16 @@ void HoldRule::on_other_state(const HoldState& other) {
 }
 
 void HoldRule::on_late_copy(const HoldState& copy, bool is_lone_copy, Slot now) {
+    // An acceptance of this process is newer than any copy, and one of an earlier process has been confirmed.
+    if (state_.acceptance) return;
+    if (copy.acceptance && copy.acceptance->head && state_.shared_slot() <= copy.acceptance->head->slot) {
+        on_other_state(copy);
+        state_.acceptance = copy.acceptance;
+        is_lone_copy_ = false;
+    }
     if (!copy.hold || state_.shared_slot() >= copy.hold->since) return;
-    if (state_.acceptance && state_.acceptance->at >= copy.hold->since) return;
-    if (state_.hold && !is_lone_copy_) return;
+    if (state_.hold && !is_lone_copy_ && (is_lone_copy || state_.hold->since <= copy.hold->since)) return;
     on_other_state(copy);
-    state_.acceptance = copy.acceptance;
     set_hold(*copy.hold, now);
     is_lone_copy_ = is_lone_copy;
 }
@@ -82,7 +87,10 @@ void HoldRule::on_test(const StakeResult& result, const OtherReport& other, Slot
     if (state_.hold && (state_.hold->lost_percent != 0 || state_.hold->is_critical(now))) note_refusal(now);
     if (result.has_passed()) return on_passed_test(result, other, now);
     if (result.kind == StakeResult::Kind::kUnreadable || !needs_test(other.reports)) return;
-    if (state_.hold && !other.reports && !in_force(SafetyRule::kHoldOutlastsSilence)) return state_.hold.reset();
+    if (state_.hold && !other.reports && !in_force(SafetyRule::kHoldOutlastsSilence)) {
+        doubt_since_.reset();
+        return state_.hold.reset();
+    }
     const bool stays_lone = is_lone_copy_ && state_.hold && !other.reports;
     // The clock may have been ahead when the hold began.
     const Slot since = state_.hold ? state_.hold->since : doubt_since_.value_or(now);
@@ -150,9 +158,8 @@ void HoldRule::accept(Acceptance offered, const HoldState& other, Slot now) {
     doubt_since_.reset();
 }
 
-void HoldRule::bind_acceptance(const Acceptance& offered) {
-    if (state_.acceptance && !state_.acceptance->head)
-        state_.acceptance = {state_.acceptance->at, offered.head, offered.rejected};
+void HoldRule::bind_acceptance(const protection::ChainHead& head) {
+    if (state_.acceptance && !state_.acceptance->head) state_.acceptance->head = head;
 }
 
 bool HoldRule::yield_to(const HoldState& other, Slot now) {

@@ -67,7 +67,7 @@ public:
     void on_common_block_lost();
     // The other instance's common slot is adopted if we have none.
     void on_other_state(const HoldState& other);
-    // A protector has responded late with a hold of an earlier process.
+    // A protector has responded late with a hold or an acceptance of an earlier process.
     void on_late_copy(const HoldState& copy, bool is_lone_copy, Slot now);
 
     // A test is due that has not passed. If that outlasts its slot, it is a hold.
@@ -84,7 +84,7 @@ public:
     [[nodiscard]] Acceptance offer(protection::ChainHead head, bool other_has_head, Slot now) const;
     void accept(Acceptance offered, const HoldState& other, Slot now);
     // An acceptance of version 1 names no block, and is bound to the first head after the upgrade.
-    void bind_acceptance(const Acceptance& offered);
+    void bind_acceptance(const protection::ChainHead& head);
     // Only the operator's last choice counts. Returns true if that was the other branch, and our acceptance has become a hold.
     bool yield_to(const HoldState& other, Slot now);
 

@@ -67,10 +67,11 @@ Task<void> HoldStore::follow_protector(std::size_t protector) {
     for (;;) {
         const Result<std::string> copy =
             co_await channel.exchange_split_state(protector, {}, clock_.steady() + kCopyRequestTime);
-        if (copy || copy.error().code == ErrorCode::kNotFound) {
-            on_copy(copy ? copy.value() : "");
-            break;
-        }
+        const bool is_read = copy || copy.error().code == ErrorCode::kNotFound;
+        tried_.insert(protector);
+        if (is_read) on_copy(copy ? copy.value() : "");
+        recover();
+        if (is_read) break;
         co_await sleep_for(clock_, is_recovered() ? slot_duration() : kCopyReadPause);
     }
     for (;;) {
@@ -94,10 +95,15 @@ void HoldStore::on_copy(const std::string& text) {
     const bool is_used = in_force(SafetyRule::kHoldIsStored) && in_force(SafetyRule::kHoldIsCopied);
     if (copy && copy.value().genesis_validators_root == loaded_.genesis_validators_root && is_used)
         copies_.push_back(copy.value());
-    if (++protectors_read_ < quorum_.quorum()) return;
+    ++protectors_read_;
+}
+
+void HoldStore::recover() {
+    if (protectors_read_ < quorum_.quorum()) return;
     const RecoveredHold recovered = recover_hold(loaded_, copies_, protection::confirmations_needed(quorum_.quorum()), now());
+    if (!recovered_ && !recovered.is_settled && tried_.size() < quorum_.members().size()) return;
     const std::optional<RecoveredHold> before = std::exchange(recovered_, recovered);
-    if (before == recovered) return;
+    if (before && before->stored == recovered.stored && before->is_lone_copy == recovered.is_lone_copy) return;
     // What was derived from unconfirmed copies is saved like any other change.
     const bool is_trusted = recovered.stored != loaded_ && std::ranges::contains(copies_, recovered.stored);
     if (!before && is_trusted) {

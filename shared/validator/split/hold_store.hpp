@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 
 #include "shared/base/notifier.hpp"
@@ -29,7 +30,8 @@ public:
     Task<void> load();
     // After load(). Reads each protector's copy, and from then on keeps it up to date.
     void follow(TaskGroup& background, OnRecovered on_recovered);
-    // Whether a quorum of protectors has been read. Until then, nothing may be saved.
+    // Whether a quorum of protectors has been read, and if they disagree, all have been tried. Until then, nothing may be
+    // saved.
     [[nodiscard]] bool is_recovered() const { return recovered_.has_value(); }
 
     void save(const HoldState& state, const SplitSide& other, Slot now);
@@ -47,6 +49,7 @@ private:
     StoredHold content_;
     OnRecovered on_recovered_;
     std::size_t protectors_read_{0};
+    std::set<std::size_t> tried_;  // the protectors whose first request has ended
     std::vector<StoredHold> copies_;
     std::optional<RecoveredHold> recovered_;
     std::map<std::size_t, std::uint64_t> copied_revisions_;  // by protector
@@ -57,6 +60,7 @@ private:
     [[nodiscard]] bool is_at_quorum() const;
     Task<void> follow_protector(std::size_t protector);
     void on_copy(const std::string& text);
+    void recover();
 };
 
 }  // namespace holdfast::validator

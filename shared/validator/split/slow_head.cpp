@@ -5,6 +5,7 @@
 
 #include "shared/base/task_group.hpp"
 #include "shared/base/tick.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::validator {
 
@@ -24,6 +25,7 @@ Task<void> SlowHead::run(Duration period, std::function<bool()> is_needed) {
             const SteadyTime next = clock_.steady() + nodes_.spec().slot_duration() / 2;
             TaskGroup requests{executor};
             for (const beacon::NodeState& node : nodes_.states()) {
+                if (node.verified_slot && !in_force(SafetyRule::kSyncingNodeHasHead)) continue;
                 if (node.fitness != beacon::Fitness::kForeign) requests.spawn("head of a slow node", ask(node.index));
             }
             co_await requests.join();

@@ -91,6 +91,8 @@ private:
     std::uint64_t decisions_{0};                         // made beside the tests; each outdates a running one
     std::optional<protection::ChainHead> last_head_;     // also while our nodes report none
     std::optional<protection::ChainHead> covered_head_;  // the newest that the acceptance is known to cover
+    // While only one protector relays heads, the test uses this block in place of the common one. A hold keeps it from rising.
+    std::optional<protection::ChainHead> relayed_common_;
     std::optional<Acceptance> offered_;
     bool is_hold_logged_{false};
     std::optional<Slot> withheld_in_;

@@ -48,9 +48,11 @@ Result<SplitWatch::Offer> SplitWatch::offer_branch() {
     offered_ = is_repeated ? state.acceptance : rule_.offer(ours, other_has_head, chain_slot());
     std::string reason = state.hold ? describe_own_hold() : "this branch is already accepted";
     if (!state.hold && !state.acceptance) reason = "this replaces your choice of the branch of " + other_.side().instance;
+    const protection::ChainHead shown = offered_.value_or(Acceptance{}).head.value_or(ours);
     return Offer{std::format("Instance:     {}\nBeacon nodes: {}\nBranch:       block {} in slot {}\nSituation:    {}",
-                             quorum_.instance(), own_side().nodes, to_hex(ours.root), ours.slot.value, reason),
-                 to_string(offered_.value_or(Acceptance{}).head.value_or(ours))};
+                             quorum_.instance(), own_side().nodes, to_hex(shown.root),
+                             is_repeated ? shown.slot.value : ours.slot.value, reason),
+                 to_string(shown)};
 }
 
 Task<Result<std::string>> SplitWatch::accept_branch(std::string by, std::string head) {

@@ -72,6 +72,7 @@ Task<StakeResult> SplitWatch::test(Heads heads, bool for_first_use) {
     const protection::ChainHead ours = *heads.ours;
     if (const HoldState other = other_.state(); other.common_slot <= chain_slot()) rule_.on_other_state(other);
     reader_.follow(ours, head_.sources());
+    if (heads.relay != Relay::kSole) relayed_common_.reset();
     if (rule_.state().acceptance) co_return co_await test_acceptance(heads, ours);
     // A reorg can bring a source from before the common slot that the other instance has never seen.
     const bool is_fresh_test = for_first_use || !tested_.ours;
@@ -85,6 +86,7 @@ Task<StakeResult> SplitWatch::test(Heads heads, bool for_first_use) {
         if (!found) co_return StakeResult{};
         if (found.value()) followed = theirs.slot;
         if (followed && heads.relay == Relay::kConfirmed) rule_.on_common_head(theirs.slot, theirs.root);
+        if (followed && heads.relay == Relay::kSole) relayed_common_ = theirs;
         if (theirs == ours) co_return passed;
     }
     const bool is_common_block = followed && followed >= rule_.state().common_slot;
@@ -98,14 +100,18 @@ Task<StakeResult> SplitWatch::test(Heads heads, bool for_first_use) {
     if (was_unreadable && tested_in_ == now() && !for_first_use) co_return StakeResult{};
     // The first blocks must not outweigh a loss: the other node may have restarted from a head long before the split.
     const bool has_shown_loss = rule_.state().hold && rule_.state().hold->lost_percent != 0;
-    const StakeTest stake{is_common_block ? followed : rule_.state().shared_slot(), followed && !has_shown_loss,
-                          nodes_.types()->preset().sync_committee_size};
+    std::optional<Slot> common = is_common_block ? followed : rule_.state().shared_slot();
+    if (const std::optional<protection::ChainHead> relayed = relayed_common_; relayed && relayed->slot > common) {
+        const Result<bool> found = co_await reader_.contains(relayed->slot, relayed->root);
+        if (found && found.value()) common = relayed->slot;
+    }
+    const StakeTest stake{common, followed && !has_shown_loss, nodes_.types()->preset().sync_committee_size};
     co_return co_await reader_.run(stake, rule_.state().common_slot.value_or(Slot{}));
 }
 
 // Passes if the acceptance covers our chain. Any other result counts as unreadable, so it permits no source at all.
 Task<StakeResult> SplitWatch::test_acceptance(Heads heads, protection::ChainHead ours) {
-    rule_.bind_acceptance(rule_.offer(ours, heads.theirs.has_value(), chain_slot()));
+    rule_.bind_acceptance(ours);
     const Acceptance acceptance = rule_.state().acceptance.value_or(Acceptance{});
     if (acceptance.head && in_force(SafetyRule::kAcceptanceNamesHead)) {
         const Result<bool> found = co_await reader_.contains(acceptance.head->slot, acceptance.head->root);

@@ -325,7 +325,9 @@ TEST(HoldRecovery, OneProtectorKeepsAHoldButEndsNone) {
     const StoredHold held{Root{}, held_since_slot_100(90).state(), {}, 2};
     const StoredHold ended{Root{}, {Slot{150}}, {}, 3};
     const auto recover = [](const StoredHold& file, const std::vector<StoredHold>& copies) {
-        return recover_hold(file, copies, 2, Slot{200});
+        RecoveredHold recovered = recover_hold(file, copies, 2, Slot{200});
+        recovered.is_settled = true;
+        return recovered;
     };
     EXPECT_EQ(recover(restored, {held, held, ended}), RecoveredHold{held});
     EXPECT_EQ(recover(held, {ended}), RecoveredHold{held});
@@ -338,7 +340,25 @@ TEST(HoldRecovery, OneProtectorKeepsAHoldButEndsNone) {
 
 TEST(HoldRecovery, OneProtectorSuppliesNoAcceptanceAndNoFutureSlot) {
     const StoredHold planted{Root{}, {Slot{9999}, std::nullopt, Acceptance{Slot{150}}}, {}, 9};
-    EXPECT_EQ(recover_hold({}, {planted}, 2, Slot{200}).stored.state, HoldState{});
+    const RecoveredHold recovered = recover_hold({}, {planted}, 2, Slot{200});
+    EXPECT_EQ(recovered.stored.state, (HoldState{std::nullopt, Hold{Slot{150}}}));
+    EXPECT_FALSE(recovered.is_settled);
+}
+
+TEST(HoldRecovery, OneProtectorEndsNoConfirmedAcceptance) {
+    const StoredHold accepted{Root{}, {Slot{90}, std::nullopt, Acceptance{Slot{110}, head_in(105)}}, {}, 2};
+    const StoredHold planted{Root{}, {Slot{90}, Hold{Slot{120}, 25}}, {}, 9};
+    EXPECT_EQ(recover_hold(accepted, {accepted, planted, accepted}, 2, Slot{200}).stored, accepted);
+    const RecoveredHold unconfirmed = recover_hold(accepted, {accepted, planted}, 2, Slot{200});
+    EXPECT_EQ(unconfirmed.stored.state, planted.state);
+    EXPECT_FALSE(unconfirmed.is_lone_copy);
+}
+
+TEST(HoldRecovery, ADamagedFileTakesTheAgeOfALoneCopy) {
+    const StoredHold held{Root{}, held_since_slot_100(90).state(), {}, 2};
+    const RecoveredHold recovered = recover_hold({Root{}, {std::nullopt, Hold{Slot{200}}}}, {held}, 2, Slot{200});
+    EXPECT_EQ(recovered.stored.state, held.state);
+    EXPECT_FALSE(recovered.is_lone_copy);
 }
 
 TEST(OtherInstance, AHeadIsConfirmedByTwoProtectors) {
