@@ -225,6 +225,8 @@ TEST_F(LockoutTest, StakeThatJoins_IsALimitOnlyBeforeAHoldIsCritical) {
     recording.chain[81].stake = 92;
     EXPECT_EQ(limit(), name_of(LockoutLimit::kNone));
     EXPECT_EQ(limit("slow-blocks:1@70+5x13000"), name_of(LockoutLimit::kNone));
+    EXPECT_EQ(limit("slow:1@70+5x11000"), name_of(LockoutLimit::kNone));
+    EXPECT_EQ(limit("slow:1@70+5x13000"), name_of(LockoutLimit::kLargeBranch));
     recording.chain[80].stake = 87;
     EXPECT_EQ(limit(), name_of(LockoutLimit::kNone));
     recording.chain[80].stake = 88;
