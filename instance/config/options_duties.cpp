@@ -79,7 +79,7 @@ void add_duties(OptionSet& options, Settings& settings) {
                       .standard = "a sixth of the slot"},
                      settings.block_cutoff, std::chrono::milliseconds{100}, std::chrono::seconds{4});
     options.choice({.name = "doppelganger-detection",
-                    .help = "on or off: after a cold start, sign only once two epochs show no other client using the key"},
+                    .help = "on or off: sign with a key only after ruling out that another client uses it"},
                    settings.doppelganger_detection, {{"on", true}, {"off", false}});
     options.choice({.name = "doppelganger-after-gap",
                     .help = "check or wait: after more than two epochs without signing, check the recent blocks for another "
