@@ -202,9 +202,10 @@ private:
         });
     }
 
-    // Its nodes had a block that the final chain lacks, or forged one.
+    // Its nodes had a block that the final chain lacks, or forged one. A report is read at the end of a slot, after that slot's
+    // view was taken, so the next view counts too.
     [[nodiscard]] bool sees_another_chain(const ReportedOutcome& outcome) const {
-        return !in_all_slots(scenario_.epoch_of(outcome.first_slot) * scenario_.epoch_slots(), slot_at(outcome.time) + 1,
+        return !in_all_slots(scenario_.epoch_of(outcome.first_slot) * scenario_.epoch_slots(), slot_at(outcome.time) + 2,
                              [&](std::uint64_t slot) {
                                  const auto is_final = [this](const View::Node& node) { return timeline_.is_final(node.head); };
                                  return std::ranges::all_of(timeline_.nodes(outcome.instance, slot), is_final) &&
