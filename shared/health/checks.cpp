@@ -176,7 +176,7 @@ constexpr std::array kCheckRows{
              .name = "chain_split",
              .impact = Impact::kSafetyStop,
              .passes = "this instance has not held for eight slots, or is a standby without a beacon node or on a "
-                       "private branch. It is listed only during a hold or such a wait, and after `accept-branch`",
+                       "private branch. It is listed only during a hold, and after `accept-branch`",
              .stop = true},
     CheckRow{.id = Check::kLockedOut,
              .name = "locked_out",
