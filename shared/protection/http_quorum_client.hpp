@@ -56,7 +56,8 @@ public:
     Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) override;
     Task<Result<std::vector<RecordedAttestations>>> recorded_attestations(RecordQuery query, SteadyTime deadline) override;
     Task<Result<std::vector<std::optional<BlockMark>>>> recorded_blocks(PublicKey key, SteadyTime deadline) override;
-    [[nodiscard]] std::size_t spare_protectors() const override { return members_.size() - quorum(); }
+    // A quorum of the previous cluster may have approved it, and that shares only one member with each quorum of this one.
+    [[nodiscard]] std::size_t spare_protectors() const override { return quorum() - 1; }
     Task<Result<void>> halt(HaltReason reason, std::vector<PublicKey> keys, SteadyTime deadline) override;
     Task<HaltExchange> exchange_halts(std::shared_ptr<const HaltRecords> known, SteadyTime deadline) override;
     [[nodiscard]] PublicKey recorded_key(const PublicKey& key) const override { return key; }
