@@ -553,6 +553,16 @@ class DeletedDatabase(DaemonTest):
         self.assertFalse(json.loads(self.daemon.call("GET", "/healthz", expect=503).body)["healthy"])
 
 
+class SplitStates(DaemonTest):
+    def test_a_state_that_cannot_be_stored_is_refused(self):
+        request = {**self.daemon.head(0, "primary"), "state": "a hold"}
+        self.assertEqual(self.daemon.post("/v1/split-states", request)["state"], "a hold")
+        path = os.path.join(self.daemon.data_dir, "split-states.json")
+        os.remove(path)
+        os.makedirs(os.path.join(path, "in the way"))
+        self.daemon.post("/v1/split-states", {**request, "state": "an acceptance"}, expect=503)
+
+
 class Roles(DaemonTest):
     """Over mutual TLS every call is for the roles that the file names, and for no other."""
 
