@@ -141,17 +141,8 @@ private:
             return block(own.parent).invalid && has_threshold(right_, time, is_no_newer);
         };
         const auto works = [&](std::size_t instance) { return is_up(instance, time - kReturnTime, time + kSlotTime); };
-        return works(wrong_) && works(right_) && sees_chain(wrong_, time) && has_threshold(wrong_, time, shows_loss);
-    }
-
-    // An instance learns nothing about the current slot from nodes that take longer than a slot for every request.
-    [[nodiscard]] bool sees_chain(std::size_t instance, Time time) const {
-        const auto is_timely = [&](std::size_t node) {
-            const Fault* slow = scenario_.find(FaultKind::kSlow, node, time, time);
-            return slow == nullptr || std::chrono::milliseconds{slow->amount} < kSlotTime;
-        };
-        return std::cmp_greater_equal(std::ranges::count_if(scenario_.nodes_of(instance), is_timely),
-                                      scenario_.threshold(instance));
+        return works(wrong_) && works(right_) && timeline_.has_responding_nodes(wrong_, time) &&
+               has_threshold(wrong_, time, shows_loss);
     }
 
     // Since the wrong side last moved to the invalid branch. The slot of the lockout if no earlier one shows the split.

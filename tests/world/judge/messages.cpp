@@ -71,7 +71,10 @@ public:
         if (effect == kInactive && is_amid_successes(slot)) return "validators attested before and after it";
         // These instances do not know what the other one signs.
         if (scenario_.shared != 0 || scenario_.find(FaultKind::kClone, Time{}, one.time) != nullptr) return {};
-        if (effect == kNotWorking && is_amid_successes(slot)) return "the duties before and after it were done";
+        // Without any beacon node nothing works, even if one returns in time for a late attestation.
+        const bool has_node = facts_.timeline.has_responding_nodes(0, one.time) ||
+                              (scenario_.instances() == kInstances && facts_.timeline.has_responding_nodes(1, one.time));
+        if (effect == kNotWorking && has_node && is_amid_successes(slot)) return "the duties before and after it were done";
         const bool claims_loss = effect == kMissingDuties || (one_cause_ && effect == kSomeNotWorking) ||
                                  (one_cause_ && effect == kUncertain && can_know(one));
         return claims_loss && nothing_is_lost_near(slot) ? "no duty was lost" : "";

@@ -157,6 +157,15 @@ bool Timeline::plainly_unable(std::size_t instance, std::uint64_t slot) const {
            std::cmp_less(std::ranges::count_if(scenario.nodes_of(instance), works), scenario.threshold(instance));
 }
 
+bool Timeline::has_responding_nodes(std::size_t instance, Time time) const {
+    const auto responds = [&](std::size_t node) {
+        const Fault* slow = scenario.find(FaultKind::kSlow, node, time, time);
+        return scenario.find(FaultKind::kNodeDown, node, time, time) == nullptr &&
+               (slow == nullptr || std::chrono::milliseconds{slow->amount} < kSlotTime);
+    };
+    return std::cmp_greater_equal(std::ranges::count_if(scenario.nodes_of(instance), responds), scenario.threshold(instance));
+}
+
 std::span<const View::Node> Timeline::nodes(std::size_t instance, std::uint64_t slot) const {
     const View* view = slot < slots() ? views_.at(instance)[slot] : nullptr;
     return view == nullptr ? std::span<const View::Node>{} : view->nodes;

@@ -68,6 +68,8 @@ public:
     [[nodiscard]] bool reaches_peer(std::size_t protector, std::size_t peer, std::uint64_t slot) const;
     // For the whole slot it is down, or lacks its beacon nodes or its signer.
     [[nodiscard]] bool plainly_unable(std::size_t instance, std::uint64_t slot) const;
+    // A threshold of its beacon nodes is up, and responds within a slot.
+    [[nodiscard]] bool has_responding_nodes(std::size_t instance, Time time) const;
 
     [[nodiscard]] std::span<const View::Node> nodes(std::size_t instance, std::uint64_t slot) const;
     template <class Predicate>
