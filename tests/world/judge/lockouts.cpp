@@ -60,17 +60,9 @@ private:
         return found == timeline_.recording.chain.end() ? kUnknown : found->second;
     }
 
-    [[nodiscard]] const ChainBlock& head(std::size_t node, Time time) const {
-        std::uint64_t id = 0;
-        for (const NodeHead& seen : timeline_.recording.node_heads) {
-            if (seen.node == node && seen.time <= time) id = seen.head;
-        }
-        return block(id);
-    }
-
     template <class Predicate>
     [[nodiscard]] bool has_threshold(std::size_t instance, Time time, Predicate of_head) const {
-        const auto counts = [&](std::size_t node) { return of_head(head(node, time)); };
+        const auto counts = [&](std::size_t node) { return of_head(block(timeline_.head_of(node, time))); };
         return std::cmp_greater_equal(std::ranges::count_if(scenario_.nodes_of(instance), counts),
                                       scenario_.threshold(instance));
     }

@@ -166,6 +166,14 @@ bool Timeline::has_responding_nodes(std::size_t instance, Time time) const {
     return std::cmp_greater_equal(std::ranges::count_if(scenario.nodes_of(instance), responds), scenario.threshold(instance));
 }
 
+std::uint64_t Timeline::head_of(std::size_t node, Time time) const {
+    std::uint64_t id = 0;
+    for (const NodeHead& seen : recording.node_heads) {
+        if (seen.node == node && seen.time <= time) id = seen.head;
+    }
+    return id;
+}
+
 std::span<const View::Node> Timeline::nodes(std::size_t instance, std::uint64_t slot) const {
     const View* view = slot < slots() ? views_.at(instance)[slot] : nullptr;
     return view == nullptr ? std::span<const View::Node>{} : view->nodes;
@@ -205,8 +213,15 @@ bool Timeline::source_is_in_doubt(std::size_t instance, const Recording::Duty& d
     while (ran > 0 && !runs(1 - instance, ran)) --ran;
     std::uint64_t seen = ran;
     while (seen > 0 && nodes(1 - instance, seen).empty()) --seen;
-    return std::ranges::any_of(nodes(1 - instance, seen), [&](const View::Node& other) {
-        const ChainBlock& common = recording.chain.at(final_ancestor(other.head));
+    std::vector<std::uint64_t> heads;
+    for (const View::Node& other : nodes(1 - instance, seen)) heads.push_back(other.head);
+    // The views lack a very slow node, which is not down.
+    for (const std::size_t node : scenario.nodes_of(1 - instance)) {
+        if (seen < ran && scenario.find(FaultKind::kSlow, node, start_of(ran), start_of(ran)) != nullptr)
+            heads.push_back(head_of(node, start_of(ran)));
+    }
+    return std::ranges::any_of(heads, [&](std::uint64_t other) {
+        const ChainBlock& common = recording.chain.at(final_ancestor(other));
         const auto lost_stake = [&](const View::Node& own) {
             std::uint64_t since = 0;
             for (std::uint64_t id = own.head; slot_of(id) > common.slot; id = recording.chain.at(id).parent) {
@@ -215,7 +230,7 @@ bool Timeline::source_is_in_doubt(std::size_t instance, const Recording::Duty& d
             }
             // An instance that had died, or whose node had long been stuck on this chain, says nothing about the loss.
             return since != 0 && since <= ran + 1 &&
-                   (!is_final(other.head) || blocks_in(common.slot + 1, since) <= kCoincidentBlocks);
+                   (!is_final(other) || blocks_in(common.slot + 1, since) <= kCoincidentBlocks);
         };
         return duty.source >= scenario.epoch_of(common.slot + 1) &&
                std::ranges::any_of(nodes(instance, duty.slot - 1), lost_stake);

@@ -70,6 +70,8 @@ public:
     [[nodiscard]] bool plainly_unable(std::size_t instance, std::uint64_t slot) const;
     // A threshold of its beacon nodes is up, and responds within a slot.
     [[nodiscard]] bool has_responding_nodes(std::size_t instance, Time time) const;
+    // Also of a node that does not respond.
+    [[nodiscard]] std::uint64_t head_of(std::size_t node, Time time) const;
 
     [[nodiscard]] std::span<const View::Node> nodes(std::size_t instance, std::uint64_t slot) const;
     template <class Predicate>
