@@ -184,7 +184,7 @@ enum class FalseReport : std::uint16_t {
     kPositions = 1U << 7U,      // its peers have lost records
     kStops = 1U << 8U,          // there is a halt of the installation, and a dispute
     kAdoptable = 1U << 9U,      // the first key has an attestation whose source is its target
-    kPlantedHold = 1U << 10U,  // the caller had a critical hold
+    kPlantedHold = 1U << 10U,   // the caller had a critical hold
 };
 inline constexpr std::uint64_t kAllFalseReports = (1U << 11U) - 1;
 

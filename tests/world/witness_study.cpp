@@ -60,7 +60,7 @@ private:
     // A stop of the witness's own would hide that it ends another one.
     void lie_about_stop(Time end) {
         lie_until(end, kAllFalseReports & ~std::uint64_t{std::to_underlying(FalseReport::kStops)} &
- ~std::uint64_t{std::to_underlying(FalseReport::kPlantedHold)} &
+                           ~std::uint64_t{std::to_underlying(FalseReport::kPlantedHold)} &
                            ~std::uint64_t{std::to_underlying(FalseReport::kPositions)});
         scenario_.slots = slot_at(end) + 6 - scenario_.first_slot();
     }
