@@ -184,20 +184,22 @@ int run_protection_lift(const Words& words) {
     const Connection& connection = options.connection;
     const Halts halts = query_halts(connection, {.retry_for = connection.wait, .quorum_suffices = true});
     const char* const meaning = "A quorum approves these validators' messages again.";
-    // Fewer protectors may not know every reason.
-    if (exit_code(halts.outcomes, connection.cluster.quorum) == kExitFailed) {
+    const auto lift_nothing = [&](const std::string& why) {
         std::vector<MemberOutcome> outcomes = halts.outcomes;
         for (MemberOutcome& outcome : outcomes) {
-            if (std::exchange(outcome.done, false)) outcome.sentence = "nothing lifted: too few protectors listed their halts";
+            if (std::exchange(outcome.done, false)) outcome.sentence = "nothing lifted: " + why;
         }
         return tell(outcomes, connection.cluster.quorum, connection.json, meaning);
-    }
+    };
+    // Fewer protectors may not know every reason.
+    if (exit_code(halts.outcomes, connection.cluster.quorum) == kExitFailed)
+        return lift_nothing("too few protectors listed their halts");
     const LiftPlan plan = options.all ? plan_lift_of_all(halts) : plan_lift_of_keys(halts, options.keys);
     if (!connection.json) print_lift_plan(plan);
     if (!plan.ending.empty()) warn_of_lockout(connection);
     auto call = protection::lift_call(connection.head(), plan.lift,
                                       connection.cluster.tls() ? std::optional{connection.tls} : std::nullopt);
-    if (!call) return fail_with(kLiftProgram, connection.json, call.error().message);
+    if (!call) return lift_nothing(call.error().message);
     const auto replies = ask_all(connection.cluster, connection.tls, std::move(call).value(), {.retry_for = connection.wait});
     const MoreJson more = [&plan](JsonWriter& json) {
         write_reasons(json, "lifted", plan.ending);

@@ -51,8 +51,8 @@ private:
     };
 
     struct Entry {
-        std::uint32_t message;  // index into messages_
-        std::uint16_t protector;
+        std::uint32_t message{0};  // index into messages_
+        std::uint16_t protector{0};
         bool is_refuted{false};  // too many protectors have nothing as recent
     };
     using Entries = std::vector<Entry>;

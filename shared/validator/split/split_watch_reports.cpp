@@ -100,7 +100,7 @@ SplitSide SplitWatch::own_side() const { return {quorum_.instance(), describe_sp
 
 std::string SplitWatch::describe_own_hold() const {
     const HoldState& state = rule_.state();
-    const std::string text = describe_hold(state, own_side(), other_.side(), nodes_.spec().slots_per_epoch());
+    std::string text = describe_hold(state, own_side(), other_.side(), nodes_.spec().slots_per_epoch());
     if (state.acceptance || !state.common_slot || !state.hold || state.hold->lost_percent != 0) return text;
     return text + ": " + describe_wait();
 }

@@ -69,6 +69,7 @@ private:
 
     [[nodiscard]] std::vector<PublicKey> keys() const {
         std::vector<PublicKey> all;
+        all.reserve(world_.scenario.keys);
         for (std::uint64_t key = 0; key < world_.scenario.keys; ++key) all.push_back(world_.chain().public_key(key));
         return all;
     }
