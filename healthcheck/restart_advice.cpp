@@ -113,7 +113,7 @@ private:
     [[nodiscard]] static std::string wait_cost(std::size_t validators) {
         if (validators == 0) return {};
         return count_text(validators, "validator has", "validators have") +
-               " not attested yet and would repeat the doppelganger wait after a restart";
+               " not attested yet, and a restart could delay the first attestation by an epoch or more";
     }
 
     [[nodiscard]] std::string downtime_cost() const {

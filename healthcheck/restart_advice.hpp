@@ -31,7 +31,7 @@ struct StatusDocument;
 struct RestartFacts {
     validator::Upcoming upcoming{};
     Slot known_until{};             // the first slot whose proposer is not known yet
-    std::size_t never_attested{0};  // active validators that would repeat the doppelganger wait
+    std::size_t never_attested{0};  // active validators only
     bool expects_other{false};      // also if it has not been seen since the start
     bool other_could_take_over{false};
     bool other_is_leaving{false};  // it is handing over duty

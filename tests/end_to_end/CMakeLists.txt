@@ -4,7 +4,7 @@ foreach(name
         dispute distributed distributed_attesting distributed_fees distributed_life distributed_manual distributed_operations
         distributed_pair distributed_problems distributed_readiness
         duties evidence exits failover faulty_duties faulty_signer followed_settings
-        fee_changes fork_problems preferences idle_pair standby_registrations services
+        fee_changes first_attestation fork_problems preferences idle_pair standby_registrations services
         forgotten_history forks gloas_parents halts harness incidents keymanager kills nodes notifications orphaned_block
         older_secondary outcome page protector quorum read_only_data_dir real_processes recovery remote_signer replacing safety secondary
         shared_mode signer signer_isolation signer_rivals stakewise stakewise_byzantine stakewise_infrastructure

@@ -73,7 +73,7 @@ TEST_F(RestartAdviceTest, SingleMachine_CountsEveryCost) {
     facts.upcoming.sync_committee_until = Epoch{7};
     expect("not now: a validator is in the sync committee until the end of epoch 7");
     facts.never_attested = 1;
-    expect("not now: 1 validator has not attested yet and would repeat the doppelganger wait");
+    expect("not now: 1 validator has not attested yet, and a restart could delay the first attestation");
     facts.upcoming.known = false;
     expect("not now: the upcoming duties are not known yet");
     status = {};

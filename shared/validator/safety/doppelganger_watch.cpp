@@ -231,10 +231,8 @@ std::size_t DoppelgangerWatch::never_attested() const {
     // No key waits in the chain's first two epochs.
     if (never_attested_.empty() || current_epoch().value < Doppelganger::kSilentEpochs) return 0;
     const Validators& active = active_();
-    const auto would_wait = [&](const PublicKey& key) {
-        return active.contains(key) && !(halts_.stores() && halts_.cleared().contains(key));
-    };
-    return static_cast<std::size_t>(std::ranges::count_if(never_attested_, would_wait));
+    const auto is_active = [&active](const PublicKey& key) { return active.contains(key); };
+    return static_cast<std::size_t>(std::ranges::count_if(never_attested_, is_active));
 }
 
 Task<void> DoppelgangerWatch::begin(SteadyTime deadline) {

@@ -108,8 +108,8 @@ public:
     // The health check `doppelganger` fails once one is found, or while keys are blocked for longer than announced. It causes
     // no failover: the other instance would find the same.
     [[nodiscard]] HealthCheck check() const;
-    // The number of active validators with neither a known attestation from this installation nor a stored clearance. A restart
-    // gives them the full wait again.
+    // The number of active validators without a known attestation from this installation. After a restart, they may wait
+    // again, and a protector that has no record of them refuses the rest of the epoch.
     [[nodiscard]] std::size_t never_attested() const;
 
 private:

@@ -67,8 +67,6 @@ public:
     [[nodiscard]] const protection::HaltRecords& records() const { return *records_; }
     [[nodiscard]] std::optional<Epoch> doubt() const { return doubt_; }
     [[nodiscard]] const std::map<PublicKey, Epoch>& cleared() const { return cleared_; }
-    // False without a data directory, and while the file cannot be written.
-    [[nodiscard]] bool stores() const { return file_.kept(); }
     // Of a loaded key.
     [[nodiscard]] bool halted(const PublicKey& key) const { return halted_.contains(key); }
     [[nodiscard]] std::optional<Reason> reason(const PublicKey& key) const;

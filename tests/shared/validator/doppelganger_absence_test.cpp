@@ -117,7 +117,7 @@ TEST_F(DoppelgangerAbsenceTest, OutageOfThreeSlotsDoesNotProlongAWait) {
 
 TEST_F(DoppelgangerAbsenceTest, ShortRestartRepeatsNoWaitWithoutRecords) {
     pass_first_wait();
-    EXPECT_EQ(watch->never_attested(), 0U);
+    EXPECT_EQ(watch->never_attested(), kKeys);
     begin_in(13);
     EXPECT_EQ(allowed().size(), kKeys);
     begin_in(45);
