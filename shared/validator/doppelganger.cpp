@@ -19,7 +19,7 @@ void Doppelganger::add(const std::vector<PublicKey>& keys, Epoch now) {
         if (cleared_.contains(key) || watched_.contains(key)) continue;
         if (now < kFirstToWatch || !in_force(SafetyRule::kImportWaits)) {
             cleared_.emplace(key, now);
-            note_use(key, {now});
+            note_use(key, {now, true});
         } else {
             watched_.emplace(key, now);
             imported_.insert_or_assign(key, now);
