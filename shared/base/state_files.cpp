@@ -85,12 +85,6 @@ Task<Result<void>> StateFiles::flush(std::string path, SteadyTime deadline) {
     co_return entry.outcome;
 }
 
-bool StateFiles::keeps(const std::string& path) const {
-    const auto found = entries_.find(path);
-    if (found == entries_.end()) return true;
-    return found->second.outcome && (!found->second.job || writer_.busy_for() <= kOverdueAfter);
-}
-
 Task<void> StateFiles::watch(std::string directory, Duration idle_max) {
     directory_ = std::move(directory);
     for (;;) {

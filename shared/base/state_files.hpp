@@ -30,8 +30,6 @@ public:
     // Waits until the latest write of `path` has succeeded or failed; see FileThread::wait(). After a failure, the content is
     // still to be written: a caller that takes its change back must store again.
     Task<Result<void>> flush(std::string path, SteadyTime deadline = SteadyTime::max());
-    // Whether the latest content is on the disk, or expected to be there in a moment.
-    [[nodiscard]] bool keeps(const std::string& path) const;
 
     // Repeats failed writes, and writes a test file in `directory` after each `idle_max` without another write. With an empty
     // `directory`, state() reports no fault. Ends by cancellation.
@@ -87,9 +85,8 @@ public:
     void store(std::function<std::string()> render) const;
     void store(std::string content) const;
     void remove() const;
-    // See StateFiles. Without a path, flush() succeeds, and kept() is false.
+    // See StateFiles. Without a path, flush() succeeds.
     Task<Result<void>> flush(SteadyTime deadline) const;
-    [[nodiscard]] bool kept() const { return enabled() && files_->keeps(path_); }
     // Only if enabled().
     [[nodiscard]] FileThread& reader() const { return files_->reader(); }
 

@@ -106,12 +106,10 @@ TEST_F(StateFilesTest, AFailedWrite_IsTheStateUntilItsRepetitionSucceeds) {
     EXPECT_FALSE(*flushed);
     advance(30s);
     EXPECT_EQ(files->state().fault, DiskFault::kFull);
-    EXPECT_FALSE(file.kept());
     std::filesystem::create_directory(directory / "later");
     advance(6s);
     EXPECT_EQ(content(), "content");
     EXPECT_EQ(files->state().fault, DiskFault::kNone);
-    EXPECT_TRUE(file.kept());
 }
 
 TEST_F(StateFilesTest, AnIdleProgram_NoticesThatItsDirectoryCannotBeWritten) {
@@ -155,7 +153,6 @@ TEST_F(StateFilesTest, WaitsEndWhileTheDiskHangs_AndRefusedWorkIsNeverDone) {
     EXPECT_FALSE(changed);
     time.advance(FileThread::kHungAfter);
     ASSERT_TRUE(changed && !*changed);
-    EXPECT_FALSE(file.kept());
     recovery.set_value();
     settle();
     EXPECT_FALSE(*done);
