@@ -86,7 +86,7 @@ Task<Result<void>> ForeignSigners::drop_recorded_blocks(std::vector<NodeSighting
         const Domain domain = ethereum::domain_at(nodes_.spec(), nodes_.genesis().validators_root,
                                                   ethereum::kDomainBeaconProposer, nodes_.spec().epoch_of(block.slot));
         const protection::BlockMark mark{block.slot, ethereum::compute_signing_root(block.block, domain)};
-        if (signer_of_block(latest.value(), mark) == Signer::kOther) continue;
+        if (signer_of_block(latest.value(), mark, records_.spare_protectors()) == Signer::kOther) continue;
         drop_sightings(by_node, [&block](const Sighting& one) { return one.is_block() && one.block == block.block; });
     }
     co_return success();

@@ -140,14 +140,15 @@ bool SignatureRecords::complete(Epoch target, std::size_t quorum) const {
     return static_cast<std::size_t>(std::ranges::count_if(floors_, intact)) >= quorum;
 }
 
-Signer signer_of_block(const std::vector<std::optional<protection::BlockMark>>& latest, const protection::BlockMark& block) {
-    Signer signer = Signer::kOther;
-    for (const std::optional<protection::BlockMark>& mark : latest) {
-        if (!mark) continue;
-        if (*mark == block) return Signer::kUs;
-        if (mark->slot > block.slot || (mark->slot == block.slot && mark->signing_root.is_zero())) signer = Signer::kUnknown;
-    }
-    return signer;
+Signer signer_of_block(const std::vector<std::optional<protection::BlockMark>>& latest, const protection::BlockMark& block,
+                       std::size_t spare_protectors) {
+    const auto lacks = [&block](const std::optional<protection::BlockMark>& mark) {
+        return !mark || mark->slot < block.slot ||
+               (mark->slot == block.slot && *mark != block && !mark->signing_root.is_zero());
+    };
+    const auto lacking = static_cast<std::size_t>(std::ranges::count_if(latest, lacks));
+    if (lacking > spare_protectors) return Signer::kOther;
+    return std::ranges::contains(latest, std::optional{block}) ? Signer::kUs : Signer::kUnknown;
 }
 
 }  // namespace holdfast::validator

@@ -73,6 +73,6 @@ private:
 
 // `latest`: the key's latest block at each protector of a quorum.
 [[nodiscard]] Signer signer_of_block(const std::vector<std::optional<protection::BlockMark>>& latest,
-                                     const protection::BlockMark& block);
+                                     const protection::BlockMark& block, std::size_t spare_protectors);
 
 }  // namespace holdfast::validator

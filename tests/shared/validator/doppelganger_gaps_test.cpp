@@ -166,6 +166,17 @@ TEST(ImportedRecords, CountAtOneProtectorUnlessTheyRepeatOrYieldToAnOwnRecord) {
     EXPECT_EQ(raised({own, response(8, 2, false)}), std::nullopt);
 }
 
+TEST(SignerOfBlock, OneProtectorExplainsNoBlockThatAQuorumLacks) {
+    const protection::BlockMark block{Slot{80}, FakeChain::root(1, 80)};
+    const protection::BlockMark earlier{Slot{70}, FakeChain::root(1, 70)};
+    const protection::BlockMark rival{Slot{80}, FakeChain::root(2, 80)};
+    const protection::BlockMark later{Slot{90}, FakeChain::root(1, 90)};
+    EXPECT_EQ(signer_of_block({earlier, std::nullopt, block}, block, 1), Signer::kOther);
+    EXPECT_EQ(signer_of_block({rival, earlier, later}, block, 1), Signer::kOther);
+    EXPECT_EQ(signer_of_block({earlier, block}, block, 1), Signer::kUs);
+    EXPECT_EQ(signer_of_block({earlier, later, later}, block, 1), Signer::kUnknown);
+}
+
 class KeptAttestationTest : public ::testing::Test {
 protected:
     static constexpr ValidatorIndex kValidator{7};
