@@ -53,6 +53,8 @@ bool can_explain(const Problem& cause, const Problem& effect) {
 }
 
 health::Effect effect_on_duty(const Problem& problem) {
+    // A node that returns errors is still asked for duties, and a retry may succeed.
+    if (problem.code == health::ProblemCode::kNodeErrors) return health::Effect::kUnknown;
     // While the beacon nodes are usable, attestations go on.
     const bool only_blocks = problem.code == health::ProblemCode::kExecutionOffline &&
                              problem.id.ends_with(health::row_of(health::Check::kExecutionClients).name);

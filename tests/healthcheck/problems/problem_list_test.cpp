@@ -151,6 +151,8 @@ TEST(Problems, ANodeThatFailsForOneReasonIsNamedByIt_WhateverItsText) {
     node.fitness = beacon::Fitness::kFailing;
     node.detail = "it has lost all its peers";
     EXPECT_EQ(code(), ProblemCode::kNodeErrors);
+    EXPECT_EQ(only(status).effect, health::Effect::kUnknown);
+    EXPECT_EQ(only(status).severity, Severity::kCritical);
     node.no_peers = true;
     EXPECT_EQ(code(), ProblemCode::kNodeWithoutPeers);
 }
