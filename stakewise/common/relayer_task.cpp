@@ -240,10 +240,9 @@ const OwnShare* RelayerTask::missing(const ListedValidator& listed, std::size_t 
 }
 
 Task<Result<KeyStates>> RelayerTask::find_deposits(const std::vector<ListedValidator>& listed) const {
-    if (deps_.deposits == nullptr) co_return KeyStates{};
     std::set<PublicKey> keys;
     for (const ListedValidator& one : listed) keys.insert(one.key);
-    Result<KeyStates> states = co_await deps_.deposits->find(std::move(keys));
+    Result<KeyStates> states = co_await deps_.deposits.find(std::move(keys));
     if (!states) co_return with_context("nothing is signed until the keys can be checked for deposits", states.error());
     co_return states;
 }

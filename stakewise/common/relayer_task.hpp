@@ -88,7 +88,7 @@ public:
         signing::SigningDoor& signer;
         const Network& network;
         const std::vector<OwnShare>& shares;
-        DepositLookup* deposits{nullptr};  // null: keys are not checked
+        DepositLookup& deposits;
         Duration pause{};
         bool exits_only{false};
     };

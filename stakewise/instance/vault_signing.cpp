@@ -44,7 +44,7 @@ Task<Result<void>> VaultSigning::open(signing::SigningDoor& signer, beacon::Beac
         addresses.push_back({node.http, node.url, node.headers});
     deposits_ = std::make_unique<DepositLookup>(addresses, clock_, workers_, network_);
     for (const std::string& url : settings_.stakewise_relayers) {
-        const RelayerTask::Dependencies parts{clock_, *http_, signer, network_, shares_, deposits_.get(), kRelayerPause, false};
+        const RelayerTask::Dependencies parts{clock_, *http_, signer, network_, shares_, *deposits_, kRelayerPause, false};
         relayers_.push_back(std::make_unique<RelayerTask>(url, parts));
     }
     co_return success();

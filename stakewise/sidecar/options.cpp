@@ -77,7 +77,7 @@ void declare(OptionSet& set, Options& options, RawOptions& raw) {
     set.list({.name = "beacon-nodes",
               .value = "URL,URL",
               .help = "beacon nodes used to refuse keys that already have a deposit; only synced nodes are used",
-              .standard = "none: not checked"},
+              .required = true},
              options.beacon_nodes);
     set.text({.name = "relayer-ca",
               .value = "FILE",

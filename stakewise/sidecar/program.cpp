@@ -25,8 +25,6 @@ namespace {
 
 constexpr Duration kStopTime = std::chrono::seconds{2};
 constexpr int kNotFound = 404;
-constexpr std::string_view kNoBeaconNodes =
-    "Keys are not checked for deposits without --beacon-nodes: a relayer could obtain the exit of an active validator";
 
 net::HttpClientOptions client_options(const net::TlsFiles& tls) {
     net::HttpClientOptions options;
@@ -52,15 +50,11 @@ int Program::run() {
 Task<Result<void>> Program::begin() {
     const Result<void> loaded = co_await load();
     HOLDFAST_CO_TRY(loaded);
-    if (options_.beacon_nodes.empty()) {
-        if (!options_.check) log_warn("{}", kNoBeaconNodes);
-    } else {
-        deposits_ = std::make_unique<stakewise::DepositLookup>(
-            stakewise::beacon_addresses(*node_client_, options_.beacon_nodes), clock_, workers_, *options_.network);
-    }
+    deposits_ = std::make_unique<stakewise::DepositLookup>(stakewise::beacon_addresses(*node_client_, options_.beacon_nodes),
+                                                           clock_, workers_, *options_.network);
     for (const std::string& url : options_.relayers) {
         relayers_.push_back(std::make_unique<RelayerTask>(
-            url, RelayerTask::Dependencies{clock_, *relayer_client_, *signer_, *options_.network, shares_, deposits_.get(),
+            url, RelayerTask::Dependencies{clock_, *relayer_client_, *signer_, *options_.network, shares_, *deposits_,
                                            options_.pause, options_.exits_only}));
     }
     const Result<void> checked = co_await check();
@@ -68,7 +62,7 @@ Task<Result<void>> Program::begin() {
     if (!checked) log_error_lines(checked.error().message);
     HOLDFAST_CO_TRY(open_health());
     for (const auto& relayer : relayers_) background_.spawn("relayer", relayer->run());
-    if (deposits_) background_.spawn("beacon nodes", deposits_->watch({shares_.front().validator->key}, {}));
+    background_.spawn("beacon nodes", deposits_->watch({shares_.front().validator->key}, {}));
     notify_ready();
     co_return success();
 }
@@ -104,19 +98,15 @@ Task<Result<void>> Program::check() {
         if (!reachable) problems += "\nrelayer " + relayer->report().url + ": " + reachable.error().message;
     }
     text += "beacon nodes\n";
-    if (deposits_) {
-        std::vector<std::string> found;
-        if (options_.check) {
-            const std::vector<stakewise::NodeCheck> nodes = co_await deposits_->check_all();
-            stakewise::describe_nodes(nodes, text, found);
-        }
-        std::set<PublicKey> keys{shares_.front().validator->key};
-        const Result<stakewise::KeyStates> states = co_await deposits_->find(std::move(keys));
-        if (!states) found.push_back(states.error().message);
-        for (const std::string& problem : found) problems += "\n" + problem;
-    } else {
-        text += "  none. " + std::string{kNoBeaconNodes} + "\n";
+    std::vector<std::string> found;
+    if (options_.check) {
+        const std::vector<stakewise::NodeCheck> nodes = co_await deposits_->check_all();
+        stakewise::describe_nodes(nodes, text, found);
     }
+    std::set<PublicKey> keys{shares_.front().validator->key};
+    const Result<stakewise::KeyStates> states = co_await deposits_->find(std::move(keys));
+    if (!states) found.push_back(states.error().message);
+    for (const std::string& problem : found) problems += "\n" + problem;
     if (options_.check) {
         print_text(text);
     }
@@ -144,9 +134,8 @@ Task<void> Program::close() {
 }
 
 StatusSnapshot Program::snapshot() const {
-    StatusSnapshot snapshot{
-        std::string{options_.network->name}, node_,       life_.stopping(), shares_.size(), options_.validators.size(), {},
-        !options_.beacon_nodes.empty(),      clock_.now()};
+    StatusSnapshot snapshot{std::string{options_.network->name}, node_, life_.stopping(), shares_.size(),
+                            options_.validators.size(),          {},    clock_.now()};
     for (const auto& relayer : relayers_) snapshot.relayers.push_back(relayer->report());
     if (deposits_) snapshot.beacon_problem = deposits_->problem();
     return snapshot;

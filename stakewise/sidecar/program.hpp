@@ -42,8 +42,8 @@ private:
     std::stop_source loading_;
     std::unique_ptr<signing::SigningDoor> signer_;
     std::vector<stakewise::OwnShare> shares_;
-    std::string node_;                                    // "node 3 of home"
-    std::unique_ptr<stakewise::DepositLookup> deposits_;  // null without --beacon-nodes
+    std::string node_;  // "node 3 of home"
+    std::unique_ptr<stakewise::DepositLookup> deposits_;
     std::vector<std::unique_ptr<stakewise::RelayerTask>> relayers_;
     std::optional<page::SharedPage> page_;
     std::optional<net::HttpServer> health_server_;

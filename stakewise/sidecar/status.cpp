@@ -50,13 +50,6 @@ std::vector<Problem> find_all(const StatusSnapshot& snapshot) {
                             "Give the sidecar all of this node's keystores from the key generation.",
                             {}});
     }
-    if (!snapshot.checks_deposits) {
-        problems.push_back({false,
-                            "Keys are not checked for deposits",
-                            "A relayer could obtain the exit of an active validator.",
-                            "Configure a beacon node with --beacon-nodes.",
-                            {}});
-    }
     return problems;
 }
 

@@ -20,9 +20,8 @@ struct StatusSnapshot {
     std::size_t shares{0};
     std::size_t validators{0};  // in all configured clusters
     std::vector<RelayerReport> relayers;
-    bool checks_deposits{false};  // keys are checked for deposits
     WallTime now;
-    std::string beacon_problem{};  // why they cannot be checked now
+    std::string beacon_problem{};  // why keys cannot be checked for deposits now
 };
 
 // The reasons why the sidecar is not ready; empty if it is ready.

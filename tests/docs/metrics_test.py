@@ -65,7 +65,7 @@ class Reference(unittest.TestCase):
             cluster = VaultCluster(run.folder, validators=1)
             vault = VaultWorld(cluster.manager)
             relayer = Relayer(run, vault, cluster).start()
-            sidecar = Sidecar(run, [relayer.url], cluster, 1).start()
+            sidecar = Sidecar(run, [relayer.url], cluster, 1, "--beacon-nodes", vault.url).start()
             wait_until(relayer.healthy, 60, "a healthy relayer")
             self.assert_listed("holdfast-relayer", relayer.metrics())
             self.assert_listed("holdfast-sidecar", http_json.request("GET", sidecar.health_url + "/metrics")[1])

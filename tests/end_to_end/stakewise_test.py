@@ -242,7 +242,7 @@ class Repeats(Case):
             return http_json.post(relayer.operator_url + "/validators", {"public_keys": cluster.keys})
 
         self.assertFalse(ask()["ready"])
-        Sidecar(run, [ledger.start_proxy()], cluster, 1, "--relayer-api", "1").start()
+        Sidecar(run, [ledger.start_proxy()], cluster, 1, "--beacon-nodes", world.url, "--relayer-api", "1").start()
         submission = wait_until(lambda: ledger.bodies, 60, "a node's exits")[0]
 
         def written():
@@ -257,7 +257,7 @@ class Repeats(Case):
         self.assertEqual(before, written())
         ready = [one["share_indexes_ready"] for one in http_json.get(relayer.url + "/exits")["exits"]]
         self.assertEqual([[1], [1]], ready)
-        Sidecar(run, [relayer.url], cluster, 2, "--relayer-api", "1").start()
+        Sidecar(run, [relayer.url], cluster, 2, "--beacon-nodes", world.url, "--relayer-api", "1").start()
         wait_until(lambda: written() != before, 60, "a write for the new signatures")
 
 
@@ -282,7 +282,7 @@ class FirstGeneration(Case):
         relayer = Relayer(run, world, cluster, "--server-certificate", certificate, "--server-key", key).start()
         wait_until(relayer.healthy, 30, "a healthy relayer")
         for node in (1, 2, 4):
-            Sidecar(run, [relayer.url], cluster, node, "--relayer-api", "1", "--relayer-ca", certificate).start()
+            Sidecar(run, [relayer.url], cluster, node, "--beacon-nodes", world.url, "--relayer-api", "1", "--relayer-ca", certificate).start()
         trusting = urllib.request.build_opener(urllib.request.ProxyHandler({}),
                                                urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=certificate)))
 
@@ -360,15 +360,11 @@ class Checks(Case):
         self.assert_not_ready("is not a vault")
 
     def test_a_sidecar_without_beacon_nodes(self):
-        """It warns once at startup and once in --check."""
+        """It could not refuse a relayer that asks for the exit of an active validator, so it does not start."""
         run, cluster, world = self.run_, self.cluster, self.world
         relayer = Relayer(run, world, cluster).start()
-        sidecar = Sidecar(run, [relayer.url], cluster, 2)
-        check = sidecar.check()
-        self.assertEqual(0, check.wait(60), check.printed())
-        self.assertEqual(1, check.printed().count("without --beacon-nodes"))
-        sidecar.start()
-        self.assertEqual(1, sidecar.process.log().count("without --beacon-nodes"))
+        check = Sidecar(run, [relayer.url], cluster, 2).check()
+        self.assertEqual(2, check.wait(60), check.printed())
+        self.assertIn("beacon-nodes", check.printed())
         check = Sidecar(run, [relayer.url], cluster, 2, "--beacon-nodes", world.url).check()
         self.assertEqual(0, check.wait(60), check.printed())
-        self.assertNotIn("without --beacon-nodes", check.printed())

@@ -53,9 +53,9 @@ def measure(validators: int, samples: Samples) -> None:
             return sum(node["shares"] > 0 for node in status["nodes"]), status["vaults"][0]["ready"]
 
         for node in range(1, THRESHOLD):
-            Sidecar(run, [relayer.url], cluster, node).start()
+            Sidecar(run, [relayer.url], cluster, node, "--beacon-nodes", world.url).start()
         wait_until(lambda: state()[0] == THRESHOLD - 1, 60, "the first nodes' signatures")
-        Sidecar(run, [relayer.url], cluster, THRESHOLD).start()
+        Sidecar(run, [relayer.url], cluster, THRESHOLD, "--beacon-nodes", world.url).start()
         began = 0.0
         while state()[1] < validators:
             if not began and state()[0] == THRESHOLD:

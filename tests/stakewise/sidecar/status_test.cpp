@@ -13,7 +13,7 @@ using testing::Not;
 
 class SidecarStatus : public testing::Test {
 protected:
-    StatusSnapshot snapshot{"hoodi", "node 3 of home", false, 2, 2, {{}}, true, WallTime{std::chrono::hours{1000}}};
+    StatusSnapshot snapshot{"hoodi", "node 3 of home", false, 2, 2, {{}}, WallTime{std::chrono::hours{1000}}};
     RelayerReport& relayer = snapshot.relayers[0];
     void SetUp() override {
         relayer.url = "http://relayer";
