@@ -1,11 +1,13 @@
 """Goal: the Compose files and the chart use only options that the programs have, and a daemon logs usage errors as JSON.
 `scripts/prove containers` and `scripts/prove kubernetes` run those files."""
 import json
+import os
 import pathlib
 import re
 import subprocess
 import unittest
 
+import yaml
 from harness.cluster import program
 
 PACKAGING = pathlib.Path(__file__).resolve().parents[2] / "packaging"
@@ -50,6 +52,13 @@ class Containers(unittest.TestCase):
                 probe = f'timeout() {{ [[ " {ready} " == *" $5 "* ]] && echo "HTTP/1.0 200 OK"; }}\n'
                 done = subprocess.run(["bash", "-c", probe + script, "bash", "r", "3"], capture_output=True, timeout=60, check=False)
                 self.assertEqual(done.returncode, code, done.stdout)
+
+    def test_the_defaults_of_eth_docker_leave_doppelganger_detection_on(self) -> None:
+        service = yaml.safe_load((PACKAGING / "compose/single/compose.yaml").read_text())["services"]["validator"]
+        script = service["entrypoint"][-1].replace("$$", "$").replace("exec holdfast run", "exec env")
+        done = subprocess.run(["sh", "-fc", script], env={"PATH": os.environ["PATH"], "DOPPELGANGER": "false"}, capture_output=True,
+                              text=True, timeout=60, check=True)
+        self.assertNotIn("HOLDFAST_DOPPELGANGER", done.stdout)
 
     def test_variables_exist(self):
         text = (PACKAGING / "compose/single/compose.yaml").read_text()

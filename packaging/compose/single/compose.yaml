@@ -21,7 +21,6 @@ services:
       HOLDFAST_LOG_LEVEL: ${LOG_LEVEL:-info}
       HOLDFAST_LOG_FORMAT: ${LOG_FORMAT:-text}
       DEFAULT_GRAFFITI: ${DEFAULT_GRAFFITI:-false}
-      DOPPELGANGER: ${DOPPELGANGER:-true}
       ENABLE_DIST_ATTESTATION_AGGR: ${ENABLE_DIST_ATTESTATION_AGGR:-false}
       MEV_BOOST: ${MEV_BOOST:-false}
       MEV_BUILD_FACTOR: ${MEV_BUILD_FACTOR:-90}
@@ -32,7 +31,6 @@ services:
       - -fc
       - |
         if [ "$$DEFAULT_GRAFFITI" = true ] || [ "$$HOLDFAST_GRAFFITI" = " " ]; then unset HOLDFAST_GRAFFITI; fi
-        if [ "$$DOPPELGANGER" = false ]; then export HOLDFAST_DOPPELGANGER_DETECTION=off; fi
         if [ "$$ENABLE_DIST_ATTESTATION_AGGR" = true ]; then
           echo "ENABLE_DIST_ATTESTATION_AGGR: this service does not run behind Charon; see docs/integrate/charon.md" >&2
           exit 2
