@@ -39,7 +39,7 @@ groups:
             ha_state{state=~"on_duty|draining|yielding"} == 1
             unless on (pair, instance) holdfast_check_good{check="protectors"} == 0) > 1
         for: 1m
-        labels: {severity: warning}
+        labels: {severity: critical}
         annotations:
           summary: "Both instances report that they are on duty, and both reach a quorum of protectors."
           description: "Compare `cluster` in /healthz of both instances. If it differs, stop one instance immediately. If it matches, nothing slashable can be signed."
