@@ -4,7 +4,7 @@ The earlier release installs two machines and a witness with its own `holdfast s
 adds keys, deletes one, changes fee recipients, graffiti and beacon nodes, halts a key and pauses failover. The primary follows a file with
 more fee recipients and a disabled key, and the secondary has setup's copy of it. The machines are upgraded in the order of
 docs/operate/upgrade.md, and then the secondary is rolled back and upgraded again. In both mixed states, each instance is asked for a
-failover and a failback.
+failover and a failback. The chain then forks from Fulu to Gloas, and each instance is on duty after the fork.
 
 The chain must receive every duty, nothing from the three stopped keys and nothing slashable. Every block must have its key's settings.
 Both instances must then list all keys as before, and an edit of the file must reach the secondary. Finally the primary is killed:
@@ -61,6 +61,8 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--from", metavar="COMMIT",
                         help="the release to build and upgrade from, unless HOLDFAST_OLDER_BIN is set: cd8e1f75 (default) or a later one")
     parser.add_argument("--no-pause", action="store_true", help="leave automatic failover on")
+    parser.add_argument("--gloas-epoch", type=int, default=22, metavar="N",
+                        help="the epoch of the fork, which must follow the upgrade (default 22); 0: Gloas from the start")
     parser.add_argument("--slot-ms", type=int, default=4000, metavar="MS", help="length of a slot (default 4000)")
     parser.add_argument("--json", action="store_true", help="print only the JSON line")
     parser.add_argument("--keep-logs", action="store_true", help="keep the programs' logs")
@@ -158,8 +160,9 @@ class Alarms:
 class Upgrade:
     def __init__(self, run: Run, machines: dict[str, Machine], options: argparse.Namespace) -> None:
         self._run, self._machines, self._options = run, machines, options
+        fork = ["--gloas-epoch", options.gloas_epoch] if options.gloas_epoch else []
         rig = start_rig(run, validators=VALIDATORS, slot_ms=options.slot_ms, block_at=1 / 6, genesis_delay_ms=GENESIS_DELAY_MS,
-                        members=0, nodes=4, proposals_of_ours=1, sim_options=["--score", f"0:{STOPPED.start}", *FINALIZING])
+                        members=0, nodes=4, proposals_of_ours=1, sim_options=["--score", f"0:{STOPPED.start}", *FINALIZING, *fork])
         self._chain, self._keystores = rig.chain, pathlib.Path(rig.keystores)
         self._keys = self._chain.public_keys()
         self._added = pathlib.Path(run.path("added"))
@@ -183,6 +186,8 @@ class Upgrade:
         try:
             self._upgrade(judge)
             self._roll_back_and_upgrade_secondary(judge)
+            if self._options.gloas_epoch:
+                self._cross_fork(judge)
         finally:
             figures = judge.close()
             for problem in judge.problems:
@@ -298,6 +303,16 @@ class Upgrade:
         self._watch("secondary", judge)
         self._hand_over("primary", "primary")
         self._wait_slots(QUIET_SLOTS)
+
+    def _cross_fork(self, judge: Judge) -> None:
+        fork = self._chain.time.first_slot(self._options.gloas_epoch)
+        if self._chain.time.slot() >= fork:
+            raise ProcessError("the chain forked before the upgrade had ended; give a later --gloas-epoch")
+        while self._chain.time.slot() < fork + QUIET_SLOTS:
+            self._wait_slots(1)
+        self._say("the chain has forked to Gloas")
+        self._watch("secondary", judge)
+        self._watch("primary", judge)
 
     def _enabled(self, name: str) -> dict[int, str]:
         """The fee recipient of each validator that the instance may sign with."""
