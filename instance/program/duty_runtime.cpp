@@ -39,10 +39,6 @@ Result<protection::QuorumClient*> DutyRuntime::create_quorum() {
     options.cluster = *settings.cluster;
     options.instance = settings.instance;
     options.ordered = options.cluster.mode == protection::Mode::kShared;
-    if (settings.cluster->tls()) {
-        constexpr std::size_t kAuthoritiesBytesMax = 1U << 20U;
-        HOLDFAST_TRY(options.authorities, read_file(settings.tls_files().ca_file, kAuthoritiesBytesMax));
-    }
     options.on_latency = [this](const std::string& member, Duration latency) {
         context_.engine_metrics.on_protector_latency(member, latency);
     };
@@ -51,8 +47,17 @@ Result<protection::QuorumClient*> DutyRuntime::create_quorum() {
     };
     HOLDFAST_TRY(quorum_, protection::HttpQuorumClient::create(context_.executor, context_.clock, context_.random,
                                                                *context_.cluster_http, std::move(options)));
+    HOLDFAST_TRY(load_authorities());
     context_.connections.quorum = quorum_.get();
     return quorum_.get();
+}
+
+Result<void> DutyRuntime::load_authorities() {
+    constexpr std::size_t kAuthoritiesBytesMax = 1U << 20U;
+    if (!quorum_ || !context_.settings.cluster->tls()) return success();
+    HOLDFAST_TRY(std::string text, read_file(context_.settings.tls_files().ca_file, kAuthoritiesBytesMax));
+    quorum_->set_authorities(std::move(text));
+    return success();
 }
 
 Task<Result<void>> DutyRuntime::start(SteadyTime deadline) {

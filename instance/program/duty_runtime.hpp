@@ -20,6 +20,8 @@ public:
     void create_nodes();
     // Once the nodes are connected. Fails if the protectors' cluster is for another chain.
     Result<protection::QuorumClient*> create_quorum();
+    // Reads the CA file, against which the operators' lifts are verified.
+    Result<void> load_authorities();
     // After create_nodes(): does the rest, until the engine is ready to run.
     Task<Result<void>> start(SteadyTime deadline);
     // Must be awaited before the object is destroyed.

@@ -100,6 +100,13 @@ Task<Result<void>> Program::start_and_run() {
     co_return outcome_;
 }
 
+Result<void> Program::reload_tls() {
+    if (listeners_) {
+        HOLDFAST_TRY(listeners_->reload_tls());
+    }
+    return duties_.load_authorities();
+}
+
 Result<void> Program::listen() {
     const Settings& settings = context_.settings;
     ListenerSources sources;

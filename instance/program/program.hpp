@@ -42,7 +42,7 @@ private:
     Task<void> work();
     Task<Result<void>> start_and_run();
     Result<void> listen();
-    [[nodiscard]] Result<void> reload_tls() const { return listeners_ ? listeners_->reload_tls() : success(); }
+    [[nodiscard]] Result<void> reload_tls();
     Task<Result<void>> start_duties();
     void start_failover();
     Task<void> give_up_start(SteadyTime deadline);

@@ -531,7 +531,7 @@ Task<HaltExchange> HttpQuorumClient::exchange_halts(std::shared_ptr<const HaltRe
     co_await group_.gather(gathering, deadline);
 
     HaltExchange exchange;
-    const std::vector<SignedLift> signed_lifts = verified_lifts(gathering->answers, *known, options_.authorities);
+    const std::vector<SignedLift> signed_lifts = verified_lifts(gathering->answers, *known, authorities_);
     std::map<PublicKey, std::size_t> flags;
     std::vector<std::vector<HaltRecord>> copies;
     for (MemberHalts& response : gathering->answers) {

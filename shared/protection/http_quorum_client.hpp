@@ -34,7 +34,6 @@ struct HttpQuorumOptions {
     // For active-active instances: one protector is asked before the others, so that two messages cannot split the quorum.
     bool ordered{false};
     HttpHeartbeats::OnCertificates on_certificates{};
-    std::string authorities{};  // the CA file's text, for signed lifts; empty without TLS
 };
 
 class HttpQuorumClient final : public QuorumClient, public RecordSource {
@@ -69,6 +68,8 @@ public:
     [[nodiscard]] std::optional<Tenure> fenced_by() const override;
     [[nodiscard]] std::vector<MemberStatus> members() const override;
     [[nodiscard]] std::size_t quorum() const override { return options_.cluster.quorum; }
+    // The CA file's text, which verifies signed lifts. Without it, none counts.
+    void set_authorities(std::string authorities) { authorities_ = std::move(authorities); }
     Task<void> refresh(SteadyTime deadline) override;
     Task<void> warm(SteadyTime deadline) override;
 
@@ -83,6 +84,7 @@ private:
     HttpQuorumClient(Executor executor, Clock& clock, Random& random, net::HttpClient& http, HttpQuorumOptions options);
 
     HttpQuorumOptions options_;
+    std::string authorities_;
     ClusterId cluster_id_;
     Clock& clock_;
     Random& random_;
