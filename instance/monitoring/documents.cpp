@@ -27,6 +27,13 @@ Redundancy peer_redundancy(const Parts& parts) {
     return is_old ? Redundancy::kUnconfirmed : report.redundancy;
 }
 
+// A slashed validator never signs again, so nothing waits for it.
+std::size_t count_held_back(const validator::Engine& engine) {
+    const std::size_t all = engine.validators().held_back();
+    if (all == 0 || engine.safety() == nullptr) return all;
+    return all - std::min(all, engine.safety()->halts().count_slashed(engine.validators().active_on_chain()));
+}
+
 void fill_chain(const Parts& parts, StatusDocument& document) {
     const ethereum::SlotClock* slots = parts.engine->slots();
     if (slots == nullptr) return;
@@ -35,7 +42,7 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     document.slot = slot;
     document.epoch = parts.nodes->spec().epoch_of(slot);
     document.active_validators = parts.engine->validators().active().size();
-    document.held_back = parts.engine->validators().held_back();
+    document.held_back = count_held_back(*parts.engine);
     const Duration into_slot = now - slots->start_of(slot);
     document.into_slot = into_slot;
     document.slots_per_epoch = parts.nodes->spec().slots_per_epoch();
@@ -198,7 +205,7 @@ HealthDocument make_health(const Parts& parts) {
             healthcheck::classify_checks(document, parts.nodes->states(), parts.clock.now(), epoch);
         }
         const validator::SplitWatch* split = parts.engine->split();
-        healthcheck::describe_signing(document, validators.active().size(), validators.held_back(),
+        healthcheck::describe_signing(document, validators.active().size(), count_held_back(*parts.engine),
                                       split != nullptr && split->postpones());
         if (document.on_duty && validators.active().empty() && validators.held_back() == 0) {
             if (const auto stake = make_stake(parts)) healthcheck::describe_inactive(document, *stake, parts.clock.now());

@@ -282,6 +282,14 @@ bool HaltWatch::all_halted(const Validators& active) const {
            std::ranges::all_of(active, [this](const auto& validator) { return halted(validator.first); });
 }
 
+std::size_t HaltWatch::count_slashed(const Validators& active) const {
+    const auto is_slashed = [&active](const auto& entry) {
+        return entry.second == Reason::kSlashed && active.contains(entry.first);
+    };
+    const auto count = static_cast<std::size_t>(std::ranges::count_if(halted_, is_slashed));
+    return count > 0 && all_halted(active) ? 0 : count;
+}
+
 HealthCheck HaltWatch::check(const Validators& active) const {
     const bool all = all_halted(active);
     std::size_t count = 0;

@@ -79,6 +79,8 @@ public:
     [[nodiscard]] std::string explain(Reason reason) const;
     [[nodiscard]] bool halts_installation() const { return records_->halts_installation(); }
     [[nodiscard]] bool all_halted(const Validators& active) const;
+    // The active validators that are halted because they were slashed, or 0 if no other one is left. They need no attention.
+    [[nodiscard]] std::size_t count_slashed(const Validators& active) const;
     // The health check `halts` fails while the installation or an active validator is halted. Slashed validators count only if
     // no other one is left.
     [[nodiscard]] HealthCheck check(const Validators& active) const;
