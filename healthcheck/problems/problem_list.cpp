@@ -181,11 +181,20 @@ void set_severity(const StatusDocument& status, Problem& problem) {
     if (problem.planned) problem.severity = Severity::kInfo;
 }
 
+// The accepted branch usually has fewer blocks than the rejected one. That is no fault of its beacon nodes, and costs no duty.
+void drop_comparison_with_rejected_branch(std::vector<Problem>& problems) {
+    if (!std::ranges::contains(problems, ProblemCode::kRejectedBranch, &Problem::code)) return;
+    std::erase_if(problems, [](const Problem& one) {
+        return one.code == ProblemCode::kDifferentBranches || one.code == ProblemCode::kNodeBehind;
+    });
+}
+
 // The runbook of a chain split has the operator stop a beacon node, and a restart or a resync can put one on the invalid
 // branch.
 void protect_nodes_in_split(const StatusDocument& status, std::vector<Problem>& problems) {
-    const bool undecided = std::ranges::any_of(
-        problems, [](const Problem& one) { return row_of(one.code).component == health::Component::kSplit; });
+    const bool undecided = std::ranges::any_of(problems, [](const Problem& one) {
+        return row_of(one.code).component == health::Component::kSplit && one.code != ProblemCode::kRejectedBranch;
+    });
     for (Problem& problem : problems) {
         const bool is_fault =
             row_of(problem.code).component == health::Component::kNode || problem.code == ProblemCode::kSpareNodeDown;
@@ -214,6 +223,7 @@ std::vector<Problem> find_problems(const StatusDocument& status) {
     const std::size_t own_count = problems.size();
     if (!status.health.keys_removed) add_pair_problems(status, problems);
     name_one_sided_alarms(status, problems);
+    drop_comparison_with_rejected_branch(problems);
     set_effects(status, problems);
     merge_equal_problems(status, problems, own_count);
     narrow_to_unexplained_machine(status, problems);

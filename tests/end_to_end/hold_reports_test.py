@@ -63,3 +63,16 @@ class WrongNodeReturns(SplitTest):
         self.chain.faults(0)
         self.until(110)
         self.assertEqual((self.pair.holder(), self.notified()), (self.primary, ["critical", "critical"]))
+
+
+class AcceptedMinority(SplitTest):
+    def test_the_status_does_not_blame_the_accepted_branch_for_its_few_blocks(self) -> None:
+        self.until(10)
+        self.split(1, valid_blocks=25)
+        self.until(24)
+        self.primary.must("accept-branch")
+        self.assert_attests(28, 44)
+        status = self.primary.status()
+        critical = [one["code"] for one in status["problems"] if one["severity"] == "critical"]
+        self.assertEqual((status["verdict"]["signing"], critical), (True, ["rejected_branch"]))
+        self.assertNotIn("Decide the chain split first.", [one["advice"] for one in status["problems"]])
