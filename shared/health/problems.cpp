@@ -271,7 +271,8 @@ constexpr std::array kProblemRows{
                .during_reboot = true,
                .alert = "HoldfastNoBeaconNodes",
                .sentence = "too few beacon nodes are synced",
-               .action = "Start the beacon nodes, let them sync, or repair the network.",
+               .action = "Start the beacon nodes, let them sync, or repair the network. Do not resync a stuck node until you "
+                         "have ruled out a chain split, because it may be the correct one.",
                .ended = "enough beacon nodes are working again",
                .needs_detail = true},
     ProblemRow{.code = Code::kNodeDown,
