@@ -176,6 +176,16 @@ bool removes_only_copies(const Installation& installation, const RemovalPlan& pl
     return plan.stopped.empty() && !plan.unused.keys.empty() && std::ranges::all_of(plan.unused.keys, was_deleted);
 }
 
+// With public keys, because the instances forget the indices of deleted keys.
+std::string delete_command(const RemovalPlan& plan) {
+    std::string keys = " --all";
+    if (!plan.all) {
+        keys.clear();
+        for (const PublicKey& key : plan.keys) keys += " " + to_hex(key);
+    }
+    return "holdfast keys delete" + keys + " --to " + shell_word(plan.to.string());
+}
+
 std::string describe_removal(const Installation& installation, const RemovalPlan& plan, const Removal& removal,
                              const SigningInstances& instances) {
     const std::string to = plan.to.string();
@@ -218,9 +228,10 @@ std::string describe_removal(const Installation& installation, const RemovalPlan
         text += "Deleted " + count_text(removal.deleted_at_instance, "key") + " at " +
                 LocalInstance::confirmed(removal.response) + ".\n";
     if (removes_only_copies(installation, plan)) return text + describe(instances);
-    return text + describe(instances) +
-           (plan.running ? "In a pair, repeat this command on the other machine: its key folder may still have their files.\n"
-                         : "Remove them from any other instance too, and restart each instance that had them.\n");
+    text += describe(instances);
+    if (!plan.running) return text + "Remove them from any other instance too, and restart each instance that had them.\n";
+    return text + "In a pair, the other machine's key folder may still have their files. Run there:\n  " +
+           delete_command(plan) + "\n";
 }
 
 void print_delete_advice(const DeleteOptions& options, const RemovalPlan& plan, const Removal& removal) {

@@ -109,8 +109,8 @@ constexpr std::array kReasons{
     MissedReasonText{MissedReason::kNotIncluded, "not_included", "the message was published but is not in the chain",
                      "Check the beacon node's peer count, load and log."},
     MissedReasonText{MissedReason::kOffDuty, "off_duty", "the other instance was on duty, or none was",
-                     "This instance was on standby or not running. If the other instance was on duty, its status page has "
-                     "the reason."},
+                     "This instance was on standby or not running. If the other instance was on duty, `holdfast validators "
+                     "INDEX` on its machine shows the reason."},
 };
 
 }  // namespace

@@ -165,6 +165,8 @@ int run_check(const Words& words) {
     Findings findings;
     check_replacements(layout, findings);
     check_machine(layout, parts, target.how(), test_notifications, findings);
+    if (test_notifications && parts.back() == "protector")
+        findings.note("no test notification was sent, because only instances send any", "run this command on their machines");
     print_text(verdict_text(layout, parts) + findings.text());
     return findings.failure_count() == 0 ? kExitDone : kExitFailed;
 }

@@ -175,8 +175,9 @@ void check_leftover_secrets(const Layout& layout, Findings& findings) {
         if (keys.empty()) continue;
         std::string named;
         for (std::size_t i = 0; i < std::min(keys.size(), kExposedFilesListedMax); ++i) named += " " + to_hex(keys[i]);
+        const char* const more = keys.size() > kExposedFilesListedMax ? ", with the other deleted keys too" : "";
         findings.note("this machine still has the keystore and password of " + count_text(keys.size(), "deleted key"),
-                      "holdfast keys delete" + named + " --to DIR");
+                      "holdfast keys delete" + named + " --to DIR" + more);
     }
 }
 
