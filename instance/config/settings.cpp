@@ -365,18 +365,18 @@ std::string state_file(const Settings& settings, std::string_view suffix) {
 
 std::vector<std::string> read_pairing_secret(Settings& settings) {
     // Whoever sees a proof can try guesses offline.
-    constexpr std::size_t kSecretBytesMin = 32;
-    constexpr std::size_t kSecretBytesMax = 4096;
+    constexpr std::size_t kPairingSecretBytesMin = 32;
+    constexpr std::size_t kPairingSecretBytesMax = 4096;
     const bool is_first = settings.pairing_secret_file.empty();
     const std::string& file = is_first ? settings.first_pairing_secret_file : settings.pairing_secret_file;
     const std::string option = is_first ? "first-pairing-secret-file: " : "pairing-secret-file: ";
     if (file.empty()) return {};
     if (settings.data_dir.empty()) return {option + "needs data-dir, where the pairing is stored"};
-    Result<std::string> text = read_text_file(file, kSecretBytesMax);
+    Result<std::string> text = read_text_file(file, kPairingSecretBytesMax);
     if (!text) return {option + text.error().message};
     settings.pairing_secret = std::move(text).value();
     std::erase_if(settings.pairing_secret, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
-    if (settings.pairing_secret.size() >= kSecretBytesMin) return {};
+    if (settings.pairing_secret.size() >= kPairingSecretBytesMin) return {};
     return {option + file + " must hold at least 32 random characters; create them with `openssl rand -hex 32`"};
 }
 

@@ -109,7 +109,7 @@ Task<Result<void>> KeySync::record(Contact sender, Admission admission) {
         end_pairing_approval(store, key);
         return success();
     };
-    co_await manager_.dependencies().disk.writer().try_run(std::move(clean));
+    static_cast<void>(co_await manager_.dependencies().disk.writer().try_run(std::move(clean)));
     co_return success();
 }
 

@@ -395,7 +395,7 @@ Task<void> Manager::remove_keystores(std::shared_ptr<SyncMessage> update) {
         return success();
     };
     // The next start removes what is left.
-    co_await deps_.disk.writer().try_each(gone.size(), std::move(clean));
+    static_cast<void>(co_await deps_.disk.writer().try_each(gone.size(), std::move(clean)));
 }
 
 // Nothing but a replacement needs the file, so a failure only causes another attempt at the next message.

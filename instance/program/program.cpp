@@ -92,7 +92,7 @@ Task<Result<void>> Program::start_and_run() {
     const Result<void> started = co_await start_duties();
     HOLDFAST_CO_TRY(started);
     // Without a quorum the start goes on, and the first takeover waits instead.
-    co_await keys_.wait_for_pending_changes(read_by);
+    static_cast<void>(co_await keys_.wait_for_pending_changes(read_by));
     start_failover();
     co_await context_.connections.engine->run();
     co_await failover_->driver().stop();

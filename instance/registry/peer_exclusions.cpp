@@ -147,7 +147,7 @@ Task<Result<void>> PeerExclusions::take(std::string json) {
     if (!received) co_return received.error();
     if (!apply(updated_copy(registry_.peer_exclusions(), std::move(received).value()))) co_return success();
     // The list applies in any case, and the writer reports a failure.
-    co_await file_.flush(clock_.steady() + kExclusionsFlushTime);
+    static_cast<void>(co_await file_.flush(clock_.steady() + kExclusionsFlushTime));
     co_return success();
 }
 
