@@ -11,6 +11,10 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [.ci/run, scripts/test slow, HOLDFAST_PRESET=tsan scripts/test threads]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     container:
@@ -26,4 +30,4 @@ jobs:
           persist-credentials: false
       - run: chown -R root:root .
       - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/run
+      - run: ${{ matrix.command }}

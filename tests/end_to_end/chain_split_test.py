@@ -1,7 +1,6 @@
 """Duty moves between branches, and no move or short fault locks the validators out of the valid one (invariants A1 and S6)."""
 from harness.rig import check_of
 from harness.split_pair import hold_of
-
 from split_case import SplitTest
 
 PRIMARY_NODE, SECONDARY_NODE = 0, 1

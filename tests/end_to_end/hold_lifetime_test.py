@@ -6,7 +6,6 @@ from harness.rig import (
     check_of,
 )
 from harness.split_pair import START, hold_of
-
 from split_case import SplitTest
 
 

@@ -8,7 +8,6 @@ from harness.rig import (
     slow_blocks,
 )
 from harness.split_pair import START, hold_of
-
 from split_case import SplitTest
 
 

@@ -1,6 +1,5 @@
 """The operator hears of a hold for as long as it lasts, and again when it stops attestations anew (invariant A6)."""
 from harness.split_pair import hold_of
-
 from split_case import SplitTest
 
 

@@ -10,7 +10,6 @@ from harness.rig import (
     slow_blocks,
 )
 from harness.split_pair import EPOCH, START, hold_of
-
 from split_case import SplitTest, SyncingNode
 
 
