@@ -67,7 +67,8 @@ public:
         const std::uint64_t slot = slot_at(one.time);
         if (slot < scenario_.first_slot() || (!one_cause_ && may_be_stale(one))) return {};
         const StatedEffect effect = stated_effect(one.body);
-        if (effect == kWorking && is_amid_losses(slot)) return "the attestations before and after it were lost";
+        if (effect == kWorking && is_amid_losses(slot) && !is_between_two_stops(one.time))
+            return "the attestations before and after it were lost";
         if (effect == kInactive && is_amid_successes(slot)) return "validators attested before and after it";
         // These instances do not know what the other one signs.
         if (scenario_.shared != 0 || scenario_.find(FaultKind::kClone, Time{}, one.time) != nullptr) return {};
@@ -117,6 +118,18 @@ private:
         if (one_cause_) return *lost.begin() + kSlotsToNotice <= slot;
         return *lost.begin() + kSlotsToNoticeAmongFaults <= slot && lost.size() > kSlotsToNotice &&
                *lost.rbegin() - *lost.begin() >= scenario_.epoch_slots();
+    }
+
+    // The operator accepted a branch before this time, a new fault began after it, and no attestation was due in between. The
+    // losses on its two sides then have different causes.
+    [[nodiscard]] bool is_between_two_stops(Time time) const {
+        const auto next = std::ranges::upper_bound(attestations_, slot_at(time), {}, &Recording::Duty::slot);
+        if (next == attestations_.begin() || next == attestations_.end()) return false;
+        const auto is_repair = [&](const Act& act) {
+            return act.kind == Act::Kind::kAcceptBranch && slot_at(act.begin) > std::prev(next)->slot && act.end <= time;
+        };
+        const auto is_new = [&](const Fault& fault) { return fault.start > time && slot_at(fault.start) < next->slot; };
+        return std::ranges::any_of(recording_.acts, is_repair) && std::ranges::any_of(scenario_.faults, is_new);
     }
 
     // The installation did every duty of the slots around this one, and had some on both sides. Sync committee messages

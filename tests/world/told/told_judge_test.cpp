@@ -182,6 +182,27 @@ TEST_F(ToldJudgeTest, AmongFaults_OnlyUnpublishedAttestationsRefuteThatValidator
     EXPECT_EQ(verdict_among_faults(), "");
 }
 
+TEST_F(ToldJudgeTest, LossesBeforeAnAcceptanceAndAfterALaterFault_DoNotRefuteThatValidatorsWork) {
+    lose(36, 52);
+    recording.publications[0].clear();
+    const auto remove_duty = [this](std::uint64_t slot) {
+        std::erase_if(recording.duties, [slot](const Recording::Duty& duty) { return duty.slot == slot; });
+    };
+    remove_duty(46);
+    remove_duty(47);
+    faults = "other-branch:1@47.5+20";
+    EXPECT_EQ(verdict_among_faults(), "told: wrong effect") << "nothing was repaired";
+    recording.acts.push_back({Act::Kind::kAcceptBranch, start_of(44), start_of(44), 1});
+    EXPECT_EQ(verdict_among_faults(), "told: wrong effect") << "an attestation was lost after the acceptance";
+    remove_duty(44);
+    remove_duty(45);
+    EXPECT_EQ(verdict_among_faults(), "");
+    faults = "other-branch:1@48.5+20";
+    EXPECT_EQ(verdict_among_faults(), "told: wrong effect") << "an attestation was lost before the fault";
+    faults = "other-branch:1@45.5+20";
+    EXPECT_EQ(verdict_among_faults(), "told: wrong effect") << "the fault preceded the message";
+}
+
 TEST_F(ToldJudgeTest, DuringAHold_NothingAdvisesStartingANode) {
     warning().body += " Start the beacon node.";
     report(50, 1).action = "Resync the node.";
