@@ -37,7 +37,7 @@ if(NOT HOLDFAST_SANITIZE)
 endif()
 
 holdfast_test(scenario_judge_test
-    SOURCES scenario_test.cpp judge/judge_test.cpp cluster/cluster_judge_test.cpp claims/claim_judge_test.cpp
+    SOURCES scenario_test.cpp judge/judge_test.cpp judge/losses_test.cpp cluster/cluster_judge_test.cpp claims/claim_judge_test.cpp
             told/told_judge_test.cpp counts/counts_judge_test.cpp counts/markup_test.cpp
     LINKS world_claim_judge world_cluster_judge world_counts_judge world_told_judge
     LABELS unit simulation)

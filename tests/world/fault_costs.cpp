@@ -10,7 +10,11 @@ namespace holdfast::world {
 
 namespace {
 
-constexpr std::string_view kCostPrefix = R"({"slots": )";
+// Of one run. A run that failed has no outcomes.
+struct Cost {
+    std::string json{"null"};
+    std::string outcomes{};
+};
 
 std::string losses_json(const Losses& lost) {
     using std::to_string;
@@ -18,17 +22,16 @@ std::string losses_json(const Losses& lost) {
            to_string(lost.payloads) + ", " + to_string(lost.sync_messages) + "]";
 }
 
+// The JSON and the outcomes, each on a line.
 std::string count_losses(const Scenario& scenario, const Recording& recording) {
     const Timeline timeline{scenario, recording};
-    const Losses pair = installation_losses(timeline);
-    return std::string{kCostPrefix} + std::to_string(pair.slots.size()) + R"(, "pair": )" + losses_json(pair) +
-           R"(, "plain": )" + losses_json(plain_client_losses(timeline)) + "}";
+    return R"({"pair": )" + losses_json(installation_losses(timeline)) + R"(, "plain": )" +
+           losses_json(plain_client_losses(timeline)) + "}\n" + outcomes_by_slot(recording);
 }
 
-// By more than one slot. A failed run has been reported already.
-bool costs_differ(const std::string& one, const std::string& other) {
-    if (!one.starts_with(kCostPrefix) || !other.starts_with(kCostPrefix)) return false;
-    return std::abs(std::stoi(one.substr(kCostPrefix.size())) - std::stoi(other.substr(kCostPrefix.size()))) > 1;
+// By more than one slot.
+bool costs_differ(const Cost& one, const Cost& other) {
+    return std::abs(slots_lost_only_in(one.outcomes, other.outcomes) - slots_lost_only_in(other.outcomes, one.outcomes)) > 1;
 }
 
 }  // namespace
@@ -41,27 +44,28 @@ bool measure_fault_costs(std::uint64_t first, std::uint64_t count, std::ostream&
     };
     const auto measure = [&](Scenario scenario, std::uint64_t finality) {
         scenario.finality = finality;
-        std::string result = run_scenario(scenario, [&scenario](const Recording& recording) {
+        const std::string result = run_scenario(scenario, [&scenario](const Recording& recording) {
             const std::string violation = judge(scenario, recording).violation;
             return violation.empty() ? count_losses(with_effects(scenario), recording) : violation;
         });
-        if (result.starts_with('{')) return result;
+        const std::size_t line_end = result.find('\n');
+        if (result.starts_with('{')) return Cost{result.substr(0, line_end), result.substr(line_end + 1)};
         fail(scenario, result);
-        return std::string{"null"};
+        return Cost{};
     };
     std::string rows;
     std::uint64_t place = 0;
     for (const SingleFault& one : single_faults()) {
         if (++place < first || place - first >= count) continue;
         const Scenario swapped = with_roles_swapped(one.scenario);
-        const std::string primary = measure(one.scenario, 1);
-        const std::string secondary = measure(swapped, 1);
+        const Cost primary = measure(one.scenario, 1);
+        const Cost secondary = measure(swapped, 1);
         if (costs_differ(primary, secondary))
-            fail(swapped, std::string{"the roles differ: "}.append(secondary).append(", but ").append(primary));
+            fail(swapped, std::string{"the roles differ: "}.append(secondary.json).append(", but ").append(primary.json));
         rows += (rows.empty() ? R"({"fault": ")" : R"(, {"fault": ")") + one.name;
-        rows += R"(", "with_finality": )" + primary;
-        rows += R"(, "roles_swapped": )" + secondary;
-        rows += R"(, "without_finality": )" + measure(one.scenario, 0) + "}";
+        rows += R"(", "with_finality": )" + primary.json;
+        rows += R"(, "roles_swapped": )" + secondary.json;
+        rows += R"(, "without_finality": )" + measure(one.scenario, 0).json + "}";
     }
     out << R"({"faults": [)" << rows << "]}\n";
     return passed;

@@ -4,6 +4,10 @@ namespace holdfast::world {
 
 namespace {
 
+enum DutyKind : std::uint8_t { kAttestationKind, kProposalKind, kHeadVoteKind, kSyncMessageKind, kDutyKinds };
+constexpr char kLostLetter = 'L';
+constexpr char kDoneLetter = 'D';
+
 // Whether a source that is signed in this slot of the split is above all that the valid branch justifies until the split ends.
 bool locks_out(const Timeline& timeline, const Fault& split, std::uint64_t slot, std::uint64_t source) {
     if (!split.splits_chain() || !split.overlaps(start_of(slot), start_of(slot))) return false;
@@ -76,6 +80,29 @@ Losses plain_client_losses(const Timeline& timeline) {
         }
     }
     return losses;
+}
+
+std::string outcomes_by_slot(const Recording& recording) {
+    std::string outcomes;
+    const auto add = [&outcomes](std::uint64_t slot, DutyKind kind, bool done) {
+        outcomes.resize(std::max<std::size_t>(outcomes.size(), (slot + 1) * kDutyKinds), '-');
+        char& letter = outcomes[slot * kDutyKinds + kind];
+        if (letter != kLostLetter) letter = done ? kDoneLetter : kLostLetter;
+    };
+    for (const auto* duties : {&recording.duties, &recording.orphaned_proposals}) {
+        for (const Recording::Duty& duty : *duties) add(duty.slot, duty.proposal ? kProposalKind : kAttestationKind, duty.done);
+    }
+    for (const Recording::HeadVote& vote : recording.head_votes)
+        add(vote.slot, vote.sync_committee ? kSyncMessageKind : kHeadVoteKind, vote.done);
+    return outcomes;
+}
+
+int slots_lost_only_in(std::string_view outcomes, std::string_view other_outcomes) {
+    std::set<std::size_t> slots;
+    for (std::size_t i = 0; i < std::min(outcomes.size(), other_outcomes.size()); ++i) {
+        if (outcomes[i] == kLostLetter && other_outcomes[i] == kDoneLetter) slots.insert(i / kDutyKinds);
+    }
+    return static_cast<int>(slots.size());
 }
 
 }  // namespace holdfast::world

@@ -24,4 +24,11 @@ struct Losses {
 // The installation's first attestation or request for approval that locks a key out in this split; null if there is none.
 [[nodiscard]] const Recording::Attestation* find_lockout(const Timeline& timeline, const Fault& split);
 
+// For each slot and kind of duty, a letter: one was lost, all were done, or none was due. It is text, so that a child process
+// can return it.
+[[nodiscard]] std::string outcomes_by_slot(const Recording& recording);
+// The number of slots in which one run lost a kind of duty that the other run did. Runs have different shufflings, so a duty
+// that only one of them had says nothing.
+[[nodiscard]] int slots_lost_only_in(std::string_view outcomes, std::string_view other_outcomes);
+
 }  // namespace holdfast::world
