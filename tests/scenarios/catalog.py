@@ -244,6 +244,7 @@ PROOFS = [
     Proof("footprint", footprint, "--slots 5"),
     Proof("proposal-speed", medians, "--block typical --slots 5 --slot-ms 3000", older_release=True),
     Proof("start-speed", medians, older_release=True),
+    Proof("command-costs", medians, older_release=True),
     Proof("key-stores", sentence("With {keys:,} keys, a start took {cpu_s[standard]} s of processor time from cached standard keystores, {cpu_s[setup]} s "
                                  "from the store of `setup`, and {cpu_s[keys add]} s from that of `keys add`. Adding them took {import_s} s, and "
                                  "cost {missed} of {due} attestations.")),
