@@ -71,7 +71,12 @@ char lower_letter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 
 template <class Replacement>
 std::string replace_controls(std::string_view text, Replacement replacement) {
     std::string shown;
-    while (!text.empty()) {
+    while (true) {
+        // Most text is printable ASCII, which needs no decoding.
+        const std::string_view plain{text.begin(), std::ranges::find_if(text, [](char c) { return c < ' ' || c > '~'; })};
+        shown += plain;
+        text.remove_prefix(plain.size());
+        if (text.empty()) return shown;
         ucs4_t character = 0;
         const int size = u8_mbtoucr(&character, reinterpret_cast<const std::uint8_t*>(text.data()), text.size());
         // A terminal may read a byte of invalid UTF-8 as Latin-1.
@@ -84,7 +89,6 @@ std::string replace_controls(std::string_view text, Replacement replacement) {
         }
         text.remove_prefix(bytes.size());
     }
-    return shown;
 }
 
 // Text of more than `bytes_max` bytes keeps a tenth of that at each end.

@@ -43,7 +43,7 @@ bool is_uuid(const std::string& name) {
 
 // An EIP-3076 file, whose JSON tree could take gigabytes.
 bool is_interchange(std::string_view text) {
-    return text.contains(R"("interchange_format_version")") && !text.contains(R"("crypto")");
+    return !text.contains(R"("crypto")") && text.contains(R"("interchange_format_version")");
 }
 
 struct Listing {

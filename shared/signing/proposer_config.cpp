@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cstring>
 #include <optional>
 #include <set>
 #include <utility>
@@ -290,7 +291,11 @@ bool is_json(std::string_view text) {
 
 // A field name is quoted in JSON and starts a line in YAML.
 bool has_member(std::string_view text, const std::string& name) {
-    if (is_json(text)) return text.contains('"' + name + '"');
+    if (is_json(text)) {
+        // This runs for every keystore, and contains() stops at each quotation mark.
+        const std::string quoted = '"' + name + '"';
+        return ::memmem(text.data(), text.size(), quoted.data(), quoted.size()) != nullptr;
+    }
     for (std::size_t at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
         const std::size_t before = text.substr(0, at).find_last_not_of(" \"'");
         const std::size_t after = text.find_first_not_of(" \"'", at + name.size());
