@@ -295,7 +295,7 @@ PROOFS = [
           namespaces=True, third_party="Charon (--charon COMMAND)",
           title="Moving from Charon"),
     Proof("fresh", sentence("On {system}, {passed} of the README's {commands} commands were run, and succeeded."),
-          "--skip scripts/demo --skip scripts/test", namespaces=True, own_build="its own build"),
+          "--skip scripts/test", namespaces=True, own_build="its own build"),
     Proof("package", package, namespaces=True),
     Proof("witness", witness, "--archives", namespaces=True),
     Proof("routine", jobs, namespaces=True),
