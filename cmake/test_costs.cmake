@@ -1,4 +1,4 @@
-# These tests get the label `slow`, and CI leaves them out to keep its time limit. Each takes from half a minute to five minutes of
+# These tests get the label `slow`, and .ci/run leaves them out to keep its time limit. Each takes from half a minute to five minutes of
 # processor time.
 set(HOLDFAST_SLOW_TESTS
     # Checks of the judges and of a model.
