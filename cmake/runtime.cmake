@@ -5,3 +5,6 @@ execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.so.6 OU
 configure_file(${runtime} ${CMAKE_BINARY_DIR}/lib/holdfast/libstdc++.so.6 COPYONLY NO_SOURCE_PERMISSIONS)
 # For the tests. holdfast_program() uses a relative path.
 set(CMAKE_BUILD_RPATH ${CMAKE_BINARY_DIR}/lib/holdfast)
+# The system provides libgcc_s, and it lacks newer arithmetic functions, such as those that std::format uses. The compiler's static
+# libgcc has them and no unwinder, so it is searched first.
+string(APPEND CMAKE_CXX_STANDARD_LIBRARIES " -lgcc")

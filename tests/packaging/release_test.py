@@ -41,6 +41,13 @@ class Libraries(unittest.TestCase):
         self.assertIn("GLIBCXX_3.4", needed["libstdc++.so.6"])
         self.assertEqual([], needed["libyaml-0.so.2"])
 
+    def test_the_programs_need_no_newer_libgcc_than_the_supported_systems_have(self):
+        """Starting them would not show it on a machine whose loader also finds the compiler's libgcc."""
+        for name in ("", "-primary", "-secondary", "-protector", "-dv-node", "-signer", "-relayer", "-sidecar", "-sim"):
+            with self.subTest(program=f"holdfast{name}"):
+                needed = libraries.requirements(pathlib.Path(program(f"holdfast{name}")))
+                self.assertEqual([], libraries.too_new(needed["libgcc_s.so.1"]))
+
     def test_an_indirect_dependency_on_a_newer_glibc_stops_the_release(self):
         owners = {"liba.so": "liba", "libb.so": "libb", "libc.so.6": "libc6"}
         sysroot = mock.Mock(library=lambda name: (pathlib.Path(name), Package(owners[name], "1", owners[name], "1")))
