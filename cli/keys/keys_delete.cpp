@@ -103,7 +103,15 @@ Result<void> choose_named_keys(const Connection& connection, const Words& operan
     HOLDFAST_TRY(std::set<PublicKey> known, installed_keys(installation, plan));
     known.insert(installation.expected.begin(), installation.expected.end());
     std::vector<PublicKey> keys;
-    for (const std::string& text : operands) add_key(full_key(text, known, plan), keys, problems);
+    for (const std::string& text : operands) {
+        const std::string key = full_key(text, known, plan);
+        if (parse_decimal(key)) {
+            problems.push_back("no instance on this machine lists a validator with the index " + key +
+                               ": give its public key, which `holdfast keys list --json` shows");
+        } else {
+            add_key(key, keys, problems);
+        }
+    }
     if (!problems.empty()) return success();
     Prompter prompter{true};
     HOLDFAST_TRY(installation.identify(keys, prompter));

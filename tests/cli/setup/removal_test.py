@@ -143,6 +143,14 @@ class PairRemovals(PairTest):
         self.keys("secondary", "delete", *keys[:2], "--to", third)
         self.assertEqual((keys_below(third), keys_below(Path(f"{third}-disabled"))), ({keys[1]}, {keys[0]}))
 
+    def test_an_index_selects_its_key_or_is_reported_as_unknown(self) -> None:
+        to = Path(self.run_.path("to"))
+        self.install()
+        self.assertIn("lists a validator with the index 123456", self.keys("primary", "delete", "1", "123456", "--to", to, code=2))
+        self.assertFalse(to.exists())
+        self.keys("primary", "delete", "1", "--to", to)
+        self.assertEqual(keys_below(to), {self.pubkeys()[1]})
+
     def test_a_halted_key_is_reported_by_the_standby_and_by_its_removal(self) -> None:
         key, to = self.pubkeys()[0], Path(self.run_.path("to"))
         self.install()
