@@ -77,6 +77,8 @@ class Planned(Routine):
         self._rig.begin_book()
 
     def _maintain(self) -> None:
+        # If the added key reached the secondary in a later epoch, its doppelganger check ends later there.
+        self._diagnosed(self._secondary, "Failover: +ready")
         self._run(self._primary, "failover")
         self._run(self._primary, "pause --for 1h")
         self._primary.begin_reboot()
