@@ -41,6 +41,10 @@ set(ENV{{PKG_CONFIG_LIBDIR}} "{sysroot.root}/usr/lib/{triplet}/pkgconfig:{sysroo
 """
 
 
+def library_directories(sysroot: Sysroot) -> list[pathlib.Path]:
+    return [sysroot.root / prefix / sysroot.architecture.triplet for prefix in ("lib", "usr/lib")]
+
+
 def configure(source: pathlib.Path, sysroot: Sysroot, build: pathlib.Path) -> None:
     """As packaging/debian/rules does: the release build type, Debian's hardening flags and the default linker."""
     build.mkdir(parents=True, exist_ok=True)
@@ -52,8 +56,10 @@ def configure(source: pathlib.Path, sysroot: Sysroot, build: pathlib.Path) -> No
     # No path of this machine may end up in the programs or their debug information.
     paths = (f"-ffile-prefix-map={build}=build -ffile-prefix-map={sysroot.root}= -ffile-prefix-map={blst}=blst "
              f"-ffile-prefix-map={compilers.parent}=toolchain")
+    # The toolchain's linker would look for indirect dependencies in /etc/ld.so.conf, which the sysroot lacks.
+    indirect = "".join(f" -Wl,-rpath-link,{directory}" for directory in library_directories(sysroot))
     settings = {"CMAKE_BUILD_TYPE": "Release", "HOLDFAST_UNITY": "ON", "MOLD": "OFF",
-                "BUILD_TESTING": "OFF", "HOLDFAST_BLST_DIR": blst, "CMAKE_EXE_LINKER_FLAGS": flags["LDFLAGS"],
+                "BUILD_TESTING": "OFF", "HOLDFAST_BLST_DIR": blst, "CMAKE_EXE_LINKER_FLAGS": flags["LDFLAGS"] + indirect,
                 "CMAKE_C_FLAGS": f"{flags['CFLAGS']} {flags['CPPFLAGS']} {paths}",
                 "CMAKE_ASM_FLAGS": f"{flags['CFLAGS']} {flags['CPPFLAGS']} {paths}",
                 "CMAKE_CXX_FLAGS": f"{flags['CXXFLAGS']} {flags['CPPFLAGS']} {paths}"}
@@ -79,7 +85,7 @@ def launcher(sysroot: Sysroot, programs: pathlib.Path) -> list[str]:
     architecture = sysroot.architecture
     if not architecture.is_native:
         return [f"qemu-{architecture.processor}-static", "-L", str(sysroot.root)]
-    directories = [sysroot.root / prefix / architecture.triplet for prefix in ("lib", "usr/lib")]
+    directories = library_directories(sysroot)
     return [str(next(directories[0].glob("ld-linux-*"))), "--library-path",
             ":".join(map(str, [programs / RUNTIME.parent, *directories]))]
 
