@@ -29,6 +29,8 @@ HOST = "10.200.0.1"  # on the loopback of the scenario's network namespace, wher
 FEE_RECIPIENT = "0x" + "12" * 20
 VALIDATORS = 128  # The chain must justify without the keys under test, or their import locks them out.
 START_EPOCH = 10  # of 8 slots each
+LOG_FIELDS = {"time", "level", "program", "msg"}
+DUTY_LOG_FIELDS = {"slot", "duty", "validators", "validator_count", "result", "reason", "payee"}  # docs/reference/status.md
 
 STORAGE_CONF = """[storage]
 driver = "overlay"
@@ -80,7 +82,7 @@ def json_log(text: str) -> list[dict[str, str]]:
             lines.append(json.loads(line))
         except ValueError:
             raise ProcessError(f"a log line is not JSON: {line}") from None
-        require(set(lines[-1]) == {"time", "level", "program", "msg"}, f"a log line has other fields: {line}")
+        require(LOG_FIELDS <= set(lines[-1]) <= LOG_FIELDS | DUTY_LOG_FIELDS, f"a log line has other fields: {line}")
     require(lines, "a log is empty")
     return lines
 
