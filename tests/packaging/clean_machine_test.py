@@ -22,6 +22,16 @@ class WithDirectory(unittest.TestCase):
         return path
 
 
+class Toolchain(WithDirectory):
+    def test_a_failed_installation_shows_the_cause(self) -> None:
+        # Like the real one, it prints no error with --quiet.
+        self.write("micromamba", '#!/bin/sh\ncase "$*" in *--quiet*) ;; *) echo "gxx does not exist" >&2 ;; esac\nexit 1').chmod(0o755)
+        variables = os.environ | {"PATH": f"{self.directory}:{os.environ['PATH']}", "XDG_CACHE_HOME": str(self.directory / "cache")}
+        done = subprocess.run([ROOT / "scripts/toolchain", "aarch64"], env=variables, capture_output=True, text=True, check=False)
+        self.assertEqual((1, ""), (done.returncode, done.stdout))
+        self.assertIn("gxx does not exist", done.stderr)
+
+
 class Jobs(WithDirectory):
     def jobs(self, available_gib: int, override: str = "") -> subprocess.CompletedProcess[str]:
         self.write("proc/meminfo", f"MemTotal: {64 << 20} kB\nMemFree: 1 kB\nMemAvailable: {available_gib << 20} kB")

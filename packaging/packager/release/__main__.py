@@ -17,7 +17,7 @@ from collections.abc import Callable, Collection, Iterator
 
 from .. import ROOT, ProcessError
 from ..apt_archives import own_release, run
-from ..package import Commit, build_needs, cache_folder, make_source
+from ..package import Commit, build_needs, cache_folder, make_source, toolchain_folder
 from .image import (
     NO_APT_SOURCES,
     Archive,
@@ -211,6 +211,10 @@ def check_no_local_paths(programs: pathlib.Path) -> None:
 def build_release(options: argparse.Namespace) -> None:
     if run(["git", "-C", ROOT, "status", "--porcelain", "--untracked-files=no"]).strip():
         print("note: uncommitted changes are not part of the release", file=sys.stderr)
+    # A compiler that cannot be had is reported before any architecture is compiled.
+    for name in options.arch:
+        if name not in options.prebuilt:
+            toolchain_folder(ARCHITECTURES[name].processor)
     with build_directory(keep=not options.prebuilt) as build, tempfile.TemporaryDirectory(prefix="holdfast-release-") as work:
         commit = check_out(options.commit, build / "checkout")
         print(f"holdfast {commit.version}", flush=True)
