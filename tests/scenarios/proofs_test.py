@@ -10,7 +10,7 @@ from harness.baseline import Samples, compare, judge
 from harness.processes import ProcessError, program
 
 from scenarios.catalog import PROOFS, Proof, medians
-from scenarios.prove_all import ROOT, page_of, rendered, updated
+from scenarios.prove_all import ROOT, has_passed, page_of, rendered, updated
 from scenarios.prove_footprint import COSTS, judge_growth
 
 SCRIPTS = sorted(path.name for path in (ROOT / "scripts" / "proofs").iterdir())
@@ -42,6 +42,14 @@ class ResultsPage(unittest.TestCase):
         page = updated(self.PAGE, proof, "first")
         self.assertTrue(page.startswith(self.PAGE + "\n## Title\n"))
         self.assertEqual(updated(page, proof, "second"), page.replace("first", "second"))
+
+    def test_only_a_successful_run_of_the_same_release_counts_as_passed(self) -> None:
+        proof, passed = Proof("a", str), "`a` passed on a release build of 0.6.0: 2 cores of X, load 0.1."
+        other_section = f"<!-- b -->\n{passed}\n<!-- /b -->\n"
+        self.assertTrue(has_passed(updated(self.PAGE, proof, passed), proof, "0.6.0"))
+        self.assertFalse(has_passed(other_section, proof, "0.6.0"))
+        for text in (passed.replace("0.6.0", "0.5.0"), passed.replace("passed", "**failed**"), "`a` **failed** without figures."):
+            self.assertFalse(has_passed(updated(self.PAGE + other_section, proof, text), proof, "0.6.0"), text)
 
     def test_a_benchmark_without_a_limit_never_passes(self) -> None:
         proof = Proof("a", str, has_limit=False)

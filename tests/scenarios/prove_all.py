@@ -1,7 +1,7 @@
 """Runs every long test that this machine can, one after the other and in short form, and writes the figures to the results page.
 
-Each run replaces its own section of the page, and records its command, build and machine there. A test that cannot run
-leaves the page as it is, and one that ends without figures is recorded as failed.
+Each run replaces its own section of the page, and records its command, build, release and machine there. A test that
+cannot run leaves the page as it is, and one that ends without figures is recorded as failed.
 Use an idle machine. Exits 0 if no test has failed.
 """
 import argparse
@@ -36,6 +36,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--with", dest="extra", nargs=2, action="append", default=[], metavar=("NAME", "ARGUMENTS"),
                         help="more arguments for one test, such as: --with distributed-speed '--charon /opt/charon'")
     parser.add_argument("--full", action="store_true", help="run each test at its default length, which takes many hours")
+    parser.add_argument("--remaining", action="store_true", help="leave out the tests that have passed with this release's number")
     parser.add_argument("--list", action="store_true", help="show what would run and what is missing, and exit")
     parser.add_argument("--page", type=pathlib.Path, metavar="FILE",
                         help="default: docs/results.md if that has the test's section, otherwise tests/results.md")
@@ -78,6 +79,11 @@ def describe_build() -> str:
     return f"a {kind[1].lower()} build" if kind else "an unknown build"
 
 
+def release() -> str:
+    """The release of this source tree."""
+    return str(re.findall(r"project\(holdfast VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text(encoding="utf-8"))[0])
+
+
 def describe_machine() -> str:
     model = re.search(r"(?m)^model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text())
     name = re.sub(r"\((R|TM)\)", "", model[1]) if model else os.uname().machine
@@ -108,8 +114,8 @@ def run(proof: Proof, options: argparse.Namespace, build: str) -> Outcome:
     # The page names no path of one machine.
     command = " ".join([*words, *(re.sub(r"(^|(?<==))/\S*/", ".../", word) for word in extra)])
     verdict = proof.verdict(code == 0)
-    return Outcome(verdict, f"{figures}\n\n`{command}` {'**failed**' if code else verdict} on {proof.own_build or build}: "
-                            f"{describe_machine()}, load {load:.1f}.")
+    return Outcome(verdict, f"{figures}\n\n`{command}` {'**failed**' if code else verdict} on {proof.own_build or build} "
+                            f"of {release()}: {describe_machine()}, load {load:.1f}.")
 
 
 def page_of(proof: Proof) -> pathlib.Path:
@@ -124,12 +130,21 @@ def updated(page: str, proof: Proof, text: str) -> str:
     return f"{page[:page.index(begin)]}{begin}\n\n{text}\n\n{page[page.index(end):]}"
 
 
+def has_passed(page: str, proof: Proof, version: str) -> bool:
+    """Whether the test's section records a successful run of that release."""
+    section = page.partition(f"<!-- {proof.name} -->")[2].partition(f"<!-- /{proof.name} -->")[0]
+    return re.search(rf"` {proof.verdict(True)} on .* of {re.escape(version)}:", section) is not None
+
+
 def main() -> int:
     options = arguments()
     build = describe_build()
     results: dict[str, list[str]] = {"passed": [], "measured": [], "failed": [], "not_run": []}
     for proof in PROOFS:
         if options.names and proof.name not in options.names:
+            continue
+        page = options.page or page_of(proof)
+        if options.remaining and has_passed(page.read_text(encoding="utf-8"), proof, release()):
             continue
         missing = ", ".join(missing_for(proof, proof.name in options.extra))
         print(f"{proof.name:22}", end="", flush=True)
@@ -145,7 +160,6 @@ def main() -> int:
         outcome = run(proof, options, build)
         hint = f": see {options.logs / proof.name}.out and .log" if outcome.verdict == "failed" else ""
         print(f"{outcome.verdict} after {time.monotonic() - started:.0f} s{hint}", flush=True)
-        page = options.page or page_of(proof)
         page.write_text(updated(page.read_text(encoding="utf-8"), proof, outcome.text), encoding="utf-8")
         results[outcome.verdict].append(proof.name)
     if not options.list:
