@@ -155,6 +155,12 @@ def toolchain_folder(processor: str = platform.machine()) -> pathlib.Path:
     return pathlib.Path(run([os.path.join(ROOT, "scripts", "toolchain"), processor]).strip())
 
 
+def error_lines(log: str) -> list[str]:
+    """The first errors in a failed build's log, or else its end."""
+    lines = log.splitlines()
+    return [line for line in lines if re.search(r"\berror:|FAILED|Unmet", line)][:20] or lines[-20:]
+
+
 def compile_here(work, log):
     """Runs dpkg-buildpackage in WORK/source."""
     cache = os.environ.get("CCACHE_DIR") or os.path.join(cache_folder(), "ccache")
@@ -212,8 +218,7 @@ def make(options, work):
         code = compile_here(work, log) if options.release == own_release() else compile_in_tree(work, options.release, log)
     if code:
         with open(log_path, errors="replace") as log:
-            lines = log.read().splitlines()
-        wrong = [line for line in lines if re.search(r"error|FAILED|Unmet", line)][:20] or lines[-20:]
+            wrong = error_lines(log.read())
         if any("Killed signal" in line for line in wrong):
             wrong.append("The compiler was killed, probably for lack of memory: free some, or set HOLDFAST_BUILD_JOBS=1")
         raise ProcessError("the build failed; the full log is " + log_path + "\n" + "\n".join(wrong))

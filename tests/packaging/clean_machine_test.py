@@ -5,7 +5,7 @@ import subprocess
 import tempfile
 import unittest
 
-from packager.package import build_needs, move_earlier_packages
+from packager.package import build_needs, error_lines, move_earlier_packages
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GIB = 1 << 30
@@ -30,6 +30,12 @@ class Toolchain(WithDirectory):
         done = subprocess.run([ROOT / "scripts/toolchain", "aarch64"], env=variables, capture_output=True, text=True, check=False)
         self.assertEqual((1, ""), (done.returncode, done.stdout))
         self.assertIn("gxx does not exist", done.stderr)
+
+
+class BuildLog(unittest.TestCase):
+    def test_compiler_flags_do_not_hide_the_error(self) -> None:
+        error = "dpkg-shlibdeps: error: no dependency information found"
+        self.assertEqual([error], error_lines("c++ -Werror=format-security -c a.cpp\n" * 100 + error))
 
 
 class Jobs(WithDirectory):

@@ -1,13 +1,12 @@
 """Compiles the shipped programs for one architecture, and installs them with their units and manual into a staging tree."""
 import os
 import pathlib
-import re
 import subprocess
 from collections.abc import Mapping, Sequence
 
 from .. import ProcessError
 from ..apt_archives import run
-from ..package import toolchain_folder
+from ..package import error_lines, toolchain_folder
 from .libraries import RUNTIME
 from .sysroot import Sysroot
 from .targets import PROGRAMS
@@ -20,8 +19,7 @@ def run_logged(argv: Sequence[object], log: pathlib.Path, directory: pathlib.Pat
         code = subprocess.run([str(word) for word in argv], cwd=directory, env={**os.environ, **variables},
                               stdin=subprocess.DEVNULL, stdout=file, stderr=subprocess.STDOUT, check=False).returncode
     if code:
-        lines = log.read_bytes()[start:].decode(errors="replace").splitlines()
-        errors = [line for line in lines if re.search(r"\berror:|FAILED", line)][:20] or lines[-20:]
+        errors = error_lines(log.read_bytes()[start:].decode(errors="replace"))
         raise ProcessError("\n".join([f"{argv[0]} failed; the full log is {log}", *errors]))
 
 
