@@ -68,6 +68,7 @@ void World::end_lasting_faults() {
         fault.length = now() - fault.start;
         trace("FAULT", to_text(fault) + " ends");
     }
+    scenario_.finality = 1;
     scheduler().at(now(), [this] { apply_faults(); });
 }
 

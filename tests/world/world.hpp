@@ -59,7 +59,7 @@ public:
 
     // Adds a fault during the run. It must be of a kind that needs no preparation: one of processes, power, links or nodes.
     void add_fault(const Fault& fault);
-    // Ends the faults that would last until the scenario's end.
+    // Ends the faults that would last until the scenario's end, including a loss of finality.
     void end_lasting_faults();
     // Ends the run after the present event. Earlier slots are recorded.
     void finish() { finished_ = true; }
