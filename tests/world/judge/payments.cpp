@@ -35,6 +35,14 @@ bool can_use_builder(const Facts& facts, const Recording::Block& block) {
            });
 }
 
+// The process that signed the block had less than a quarter of a slot to start before the block's slot began.
+bool started_late(const Facts& facts, const Recording::Block& block) {
+    return std::ranges::any_of(facts.recording.acts, [&block](const Act& act) {
+        return act.kind == Act::Kind::kStart && act.hits(block.instance) && act.begin <= block.time &&
+               act.begin > start_of(block.slot) - kSlotTime / 4;
+    });
+}
+
 }  // namespace
 
 std::string judge_payments(const Facts& facts) {
@@ -59,12 +67,14 @@ std::string judge_payments(const Facts& facts) {
                  slot < block.slot; ++slot)
                 valid.merge(valid_recipients(facts.recording, block.key, start_of(slot)));
         }
-        // A node accepts no preferences once their slot has begun, so one that was down until then pays its own address.
+        // A node accepts no preferences once their slot has begun, so it pays its own address if it or the instance was down
+        // until then.
         const auto was_down = [&](std::size_t node) {
             return facts.scenario.find(FaultKind::kNodeDown, node, start_of(block.slot), start_of(block.slot)) != nullptr;
         };
-        if (facts.scenario.is_gloas(block.slot) && std::ranges::all_of(facts.scenario.nodes_of(block.instance), was_down))
-            valid.insert(0);
+        const bool unprepared =
+            std::ranges::all_of(facts.scenario.nodes_of(block.instance), was_down) || started_late(facts, block);
+        if (facts.scenario.is_gloas(block.slot) && unprepared) valid.insert(0);
         if (!valid.contains(block.fee_recipient)) {
             return "paid: wrong fee recipient: " + std::to_string(block.fee_recipient) + " in " + which;
         }
