@@ -112,9 +112,8 @@ healthcheck::MachineFacts machine_facts(const Parts& parts, const StatusDocument
     return facts;
 }
 
-bool duties_reach_chain(const HealthDocument& health, const validator::Engine& engine, Slot now) {
-    if (!engine.validators().active().empty())
-        return performs_duties(health, engine.reports().recent(), now, engine.slots_per_epoch());
+bool duties_reach_chain(const HealthDocument& health, const validator::Engine& engine) {
+    if (!engine.validators().active().empty()) return performs_duties(health);
     return engine.validators().held_back() == 0 && engine.upcoming().sync_committee_until && performs_sync_duties(health);
 }
 
@@ -285,7 +284,7 @@ ValidatorFacts make_validator_facts(const Parts& parts, const HealthDocument& he
     const Slot slot = engine.slots()->slot_at(parts.clock.now());
     const Epoch epoch{slot.value / engine.slots_per_epoch()};
     if (engine.safety() != nullptr) facts.slashed = engine.safety()->slashing().slashed().size();
-    if (duties_reach_chain(health, engine, slot)) facts.working_epoch = epoch;
+    if (duties_reach_chain(health, engine)) facts.working_epoch = epoch;
     if (engine.validators().known() && engine.duties() != nullptr &&
         healthcheck::find_failing(health.checks, health::Check::kClock) == nullptr) {
         facts.epoch = epoch;

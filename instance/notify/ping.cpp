@@ -13,8 +13,6 @@ namespace {
 
 constexpr Duration kPingTimeout = std::chrono::seconds{10};
 constexpr Duration kPingPollInterval = std::chrono::seconds{1};
-// A single validator's attestations can be two epochs apart, and their inclusion takes a few more slots.
-constexpr std::uint64_t kOutcomeEpochsMax = 3;
 
 // Returns the reason for a failure. The response's body is left out, because it may repeat the secret.
 Task<std::string> send_ping(Clock& clock, net::HttpClient& http, std::string url) {
@@ -23,23 +21,6 @@ Task<std::string> send_ping(Clock& clock, net::HttpClient& http, std::string url
     const Result<net::HttpResponse> response = co_await http.send(std::move(request), clock.steady() + kPingTimeout);
     if (!response) co_return net::strike_out(response.error().message, net::secrets_of(url));
     co_return response.value().ok() ? "" : "status " + std::to_string(response.value().status);
-}
-
-// After an outage, the outcome still has the inclusions from before it. It stops being poor as soon as an attestation is
-// published, and a hold or a doppelganger wait never makes it poor.
-bool awaits_inclusion(const validator::Outcome& outcome, const std::deque<duties::SlotReport>& recent, Slot now,
-                      std::uint64_t slots_per_epoch) {
-    Slot published{};  // the latest slot that the outcome covers, and that a block could include
-    for (const duties::SlotReport& report : recent) {
-        if (report.attested > 0 && report.slot <= outcome.last_slot && report.slot + 1 < now)
-            published = std::max(published, report.slot);
-    }
-    const auto missed_since = std::ranges::count_if(recent, [published](const duties::SlotReport& report) {
-        return report.slot > published && report.attested == 0 && !report.missed.empty();
-    });
-    // Suspended validators count in the outcome, but have no reports.
-    const bool suspended = std::ranges::count(recent, outcome.last_slot, &duties::SlotReport::slot) == 0;
-    return missed_since > 1 || (suspended && published + slots_per_epoch < outcome.last_slot);
 }
 
 // Empty unless the instance is on duty and healthy.
@@ -55,11 +36,9 @@ std::optional<validator::Outcome> healthy_outcome(const healthcheck::HealthDocum
 
 }  // namespace
 
-bool performs_duties(const healthcheck::HealthDocument& health, const std::deque<duties::SlotReport>& recent, Slot now,
-                     std::uint64_t slots_per_epoch) {
+bool performs_duties(const healthcheck::HealthDocument& health) {
     const std::optional<validator::Outcome> outcome = healthy_outcome(health);
-    return outcome && outcome->included > 0 && !outcome->poor && !awaits_inclusion(*outcome, recent, now, slots_per_epoch) &&
-           now <= outcome->last_slot + kOutcomeEpochsMax * slots_per_epoch;
+    return outcome && outcome->is_current && !outcome->poor;
 }
 
 bool performs_sync_duties(const healthcheck::HealthDocument& health) {

@@ -1,19 +1,16 @@
 // Implements --ping-url: a request in each epoch in which duties are being done, so that an outside service notices silence.
 #pragma once
 
-#include <deque>
 #include <optional>
 #include <string>
 
 #include "healthcheck/document.hpp"
-#include "shared/duties/attestation/slot_report.hpp"
 #include "shared/net/http_client.hpp"
 
 namespace holdfast::instance {
 
 // The instance is on duty, the chain includes its attestations without a continuing loss, and no check says otherwise.
-[[nodiscard]] bool performs_duties(const healthcheck::HealthDocument& health, const std::deque<duties::SlotReport>& recent,
-                                   Slot now, std::uint64_t slots_per_epoch);
+[[nodiscard]] bool performs_duties(const healthcheck::HealthDocument& health);
 // Likewise for exited validators, whose only duty is in a sync committee.
 [[nodiscard]] bool performs_sync_duties(const healthcheck::HealthDocument& health);
 

@@ -48,6 +48,8 @@ struct Outcome {
     SyncCounts sync{};
     // Slots in the range whose duties or results are not all known. `due` lacks those attestations.
     std::size_t unknown_slots{0};
+    // An attestation is included, at most one later slot had any due, and the duties of all later slots are known.
+    bool is_current{false};
 
     // "12 of 32 attestations of slots 10 to 17 are on the chain (network: 99 %); missed: 20 not_included"
     [[nodiscard]] std::string text() const {

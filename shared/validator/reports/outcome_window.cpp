@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <numeric>
+#include <ranges>
 #include <vector>
 
 #include "shared/base/text.hpp"
@@ -143,6 +144,18 @@ Slot last_sync_loss(std::span<const SlotFigures> slots) {
     return last == slots.rend() ? Slot{} : last->slot;
 }
 
+// After an outage, the figure still has the inclusions from before it. It stops being poor as soon as an attestation is
+// published, and a hold or a doppelganger wait never makes it poor.
+bool ends_with_inclusion(std::span<const SlotFigures> slots) {
+    std::size_t later_slots = 0;
+    for (const SlotFigures& slot : std::views::reverse(slots)) {
+        if (slot.done > 0) return true;
+        if (slot.due > 0) ++later_slots;
+        if (later_slots > 1 || !slot.duties_known) break;
+    }
+    return false;
+}
+
 // A slot counts once none of its attestations is pending, so that the figure has all that were due in its range.
 std::optional<Outcome> sum_results(std::span<const SlotFigures> slots) {
     Outcome sum;
@@ -162,6 +175,7 @@ std::optional<Outcome> sum_results(std::span<const SlotFigures> slots) {
         sum.network_due += others_due(slot);
         sum.network_included += others_included(slot);
     }
+    sum.is_current = ends_with_inclusion(slots);
     return sum.due == 0 ? std::nullopt : std::optional{sum};
 }
 
