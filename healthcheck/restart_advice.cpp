@@ -161,7 +161,8 @@ private:
         if (status_.other->redundancy == Redundancy::kRefused) return "the protectors would refuse attestations of " + other();
         if (status_.comparison.is_split()) return "the beacon nodes of the two instances follow different branches";
         if (peer.unable || peer.execution_fault || !peer.loses.empty()) return other() + " would miss duties";
-        return peer.shortfall;
+        // The shortfall is known only while both instances are able.
+        return peer.shortfall.empty() && peer.behind ? "the beacon nodes of " + other() + " are behind" : peer.shortfall;
     }
 
     // Of the other programs on this machine.

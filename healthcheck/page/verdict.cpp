@@ -1,6 +1,7 @@
 #include "healthcheck/page/verdict.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <span>
 #include <string>
@@ -187,7 +188,8 @@ SigningLine signing_line(const StatusDocument& status, const std::optional<Healt
     if (other_is_on_duty(status))
         return apply_problems(line_of_heartbeats(status), without_certainty(status.problems), instance);
     // Without word from the other instance of a pair, that one may be on duty.
-    const bool is_known = own_machine_of(status).empty() || other_summary_of(status) || status.other_problems;
+    const bool is_alone = own_machine_of(status).empty() && !status.knows_peer;
+    const bool is_known = is_alone || other_summary_of(status) || status.other_problems;
     if (status.health.state == "starting") {
         const SigningState state = find_worst(status.problems) != nullptr ? SigningState::kStopped : SigningState::kWaiting;
         return {is_known ? state : SigningState::kUnconfirmed, "NOT YET: this instance is starting: " + status.health.reason};
@@ -195,8 +197,7 @@ SigningLine signing_line(const StatusDocument& status, const std::optional<Healt
     if (status.health.state == "yielding" || status.health.state == "draining")
         return {SigningState::kUnconfirmed, "NOT CONFIRMED: this instance is handing over duty"};
     if (!is_known) return {SigningState::kUnconfirmed, "NOT CONFIRMED: no instance is known to be on duty"};
-    return {SigningState::kStopped,
-            own_machine_of(status).empty() ? "NO: this instance is not on duty" : "NO: neither instance is on duty"};
+    return {SigningState::kStopped, is_alone ? "NO: this instance is not on duty" : "NO: neither instance is on duty"};
 }
 
 // The outcome's text, with the reasons in words instead of codes.
@@ -349,7 +350,10 @@ std::string action_line(const Problem& cause) {
 
 bool standby_would_miss_duties(const StatusDocument& status) {
     const auto refuses = [](const Problem& problem) {
-        return problem.code == Code::kNodeRefusesMessages || problem.code == Code::kBlockRefused;
+        // A reported slashing stops its key but moves no duty, so the comparison of signable keys does not show it.
+        constexpr std::array kCodes{Code::kNodeRefusesMessages, Code::kBlockRefused, Code::kSlashingReported,
+                                    Code::kSlashingDenied};
+        return std::ranges::contains(kCodes, problem.code);
     };
     const std::vector<Problem> found =
         status.health.on_duty ? status.other_problems.value_or(std::vector<Problem>{}) : find_own_problems(status);

@@ -124,15 +124,17 @@ Task<std::optional<Compared>> compare_previews(const DrillSources& sources, Slot
 std::string standby_problem(const healthcheck::HealthDocument& own) {
     using health::Check;
     if (own.checks.empty()) return "the secondary has not run its checks yet";
-    for (const Check id :
-         {Check::kBeaconNodes, Check::kExecutionClients, Check::kForks, Check::kSigner, Check::kWorkers, Check::kRemoteSigners,
-          Check::kProtectors, Check::kPreparation, Check::kConfiguration, Check::kHalts, Check::kDuties, Check::kAllDuties}) {
+    for (const Check id : {Check::kBeaconNodes, Check::kExecutionClients, Check::kForks, Check::kSigner, Check::kWorkers,
+                           Check::kRemoteSigners, Check::kProtectors, Check::kPreparation, Check::kConfiguration, Check::kHalts,
+                           Check::kSlashing, Check::kDuties, Check::kAllDuties}) {
         const auto check = std::ranges::find_if(own.checks, [id](const auto& one) { return one.is(id); });
         if (check == own.checks.end() || check->last_sample_good) continue;
         // Duties may be unknown for a moment when an epoch begins.
         if ((id == Check::kDuties || id == Check::kAllDuties) && check->ok) continue;
         // A difference that permits a takeover is normal during an upgrade. A halt of some keys leaves the others.
         if ((id == Check::kConfiguration || id == Check::kHalts) && check->partial) continue;
+        // A confirmed slashing binds both instances, and is covered by the halts.
+        if (id == Check::kSlashing && !check->problem) continue;
         return "the secondary's check " + check->name + " fails: " + check->detail;
     }
     return "";
