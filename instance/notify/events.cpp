@@ -55,8 +55,10 @@ void NotableEvents::on_change(const healthcheck::Change& change, SteadyTime now)
 std::vector<Notification> NotableEvents::update(const healthcheck::StatusDocument& status, const ValidatorFacts& validators) {
     const std::pair phase{status.facts.start.has_value(), status.health.on_duty};
     if (std::exchange(phase_, phase) != phase) phase_since_ = status.steady_now;
-    // It is a step of `holdfast setup grow`, and there is no secondary yet.
-    if (takeover_ && takeover_->planned && status.health.instance == healthcheck::kTemporaryStandby) takeover_.reset();
+    // The temporary standby's takeover is a step of `holdfast setup grow`, and there is no secondary yet. If duty has already
+    // moved on, the other instance reports that.
+    const bool is_transient = status.health.instance == healthcheck::kTemporaryStandby || !status.health.on_duty;
+    if (takeover_ && takeover_->planned && is_transient) takeover_.reset();
     if (std::optional<Notification> takeover = takeover_ ? describe_takeover(*takeover_, status) : std::nullopt) {
         takeover_.reset();
         announce(std::move(*takeover));
@@ -83,7 +85,7 @@ std::optional<Notification> NotableEvents::describe_takeover(const Takeover& tak
     if (age < kTakeoverSettles) return std::nullopt;
     const bool rebooting = healthcheck::is_rebooting(status.facts.shutdowns.other_instance, status.now);
     Notification plain{"takeover", Severity::kInfo,
-                       "the " + status.health.role + " is on duty now: " +
+                       "the " + status.health.role + (status.health.on_duty ? " is on duty now: " : " was briefly on duty: ") +
                            (rebooting && !takeover.planned ? "the other instance was shut down" : takeover.why)};
     if (takeover.planned || rebooting) return plain;
     const auto cause = std::ranges::find_if(status.problems, [&status](const healthcheck::Problem& problem) {

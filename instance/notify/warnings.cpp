@@ -48,6 +48,12 @@ health::ProblemCode code_of_released(const std::string& id) {
     return check != nullptr ? health::default_problem(check->id) : kDutiesFailing;
 }
 
+Warning warning_in(const Notification& message, FaultId fault) {
+    const Problem problem{health::parse_problem_code(message.code), {}, message.subject, {}, message.machine};
+    return {fault, message.version, problem, message.severity == Severity::kCritical,
+            message.event == "takeover" ? event_of(problem) : message.event};
+}
+
 // The list cannot show this problem now, so its absence is no recovery.
 bool may_be_hidden(const Problem& problem, const StatusDocument& status, bool other_may_hold) {
     if (status.facts.start || status.health.keys_removed) return true;
@@ -142,8 +148,12 @@ void Warnings::on_delivered(const Notification& notification) {
     if (notification.state == Notification::State::kSummary) ++summaries_;
     for (const FaultId id : notification.faults) {
         const auto fault = std::ranges::find(faults_, id, [](const Fault& one) { return one.latest.fault; });
-        if (fault == faults_.end()) continue;
-        if (notification.state != Notification::State::kOpen) {
+        const bool is_warning = notification.state == Notification::State::kOpen;
+        if (fault == faults_.end()) {
+            // It was already on its way when it was withdrawn, so it needs an all-clear.
+            const Warning warning = warning_in(notification, id);
+            if (is_warning && !std::ranges::contains(resolved_, id)) faults_.push_back({warning, warning});
+        } else if (!is_warning) {
             forget(id);
         } else if (!fault->delivered || notification.version == fault->latest.version) {
             fault->delivered = fault->latest;

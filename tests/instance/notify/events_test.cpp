@@ -28,6 +28,7 @@ struct NotifyingInstance {
     NotableEvents events;
     bool runs{true};
     bool delivers{true};
+    std::vector<Notification> undelivered;
 
     void restart() {
         const std::string stored = render(events.record());
@@ -53,7 +54,10 @@ struct NotifyingInstance {
         timer.mark(status.problems);
         status.verdict = verdict_of(status);
         std::vector<Notification> sent = events.update(status, validators);
-        if (!delivers) return {};
+        if (!delivers) {
+            undelivered.append_range(sent);
+            return {};
+        }
         for (const Notification& one : sent) events.warnings().on_delivered(one);
         return sent;
     }
@@ -65,7 +69,7 @@ protected:
         secondary.status.health.role = secondary.status.health.instance = "secondary";
         secondary.status.health.on_duty = false;
     }
-    // "primary warning quorum, secondary info check". Sets `text` to the last one's.
+    // "primary warning quorum, secondary info check". Sets `text` and `faults` to the last one's.
     std::string sent(int time = 120) {
         std::string all;
         for (int second = 0; second < time; ++second) {
@@ -78,6 +82,7 @@ protected:
                     all += (all.empty() ? "" : ", ") + own->status.health.role + " " + std::string{to_string(one.severity)} +
                            " " + one.event;
                     text = one.whole_text();
+                    faults = one.faults;
                 }
             }
         }
@@ -105,6 +110,7 @@ protected:
     NotifyingInstance secondary;
     bool connected{true};
     std::string text;
+    std::vector<FaultId> faults;
 };
 
 TEST_F(NotableEventsTest, ALastingFaultGetsOneWarningAndOneAllClear) {
@@ -228,6 +234,28 @@ TEST_F(NotableEventsTest, ATakeoverWithoutALastingCauseIsNoWarning) {
     take_over();
     EXPECT_EQ(sent(), "secondary info takeover");
     EXPECT_THAT(text, testing::AllOf(HasSubstr("a short fault on the primary's machine"), testing::Not(HasSubstr("http"))));
+}
+
+TEST_F(NotableEventsTest, ATakeoverThatHasEndedIsNotReportedAsCurrent) {
+    take_over(true);
+    std::swap(primary.status.health.on_duty, secondary.status.health.on_duty);
+    EXPECT_EQ(sent(), "");
+}
+
+TEST_F(NotableEventsTest, AWarningThatArrivesAfterItsWithdrawalGetsAnAllClear) {
+    connected = false;
+    secondary.delivers = false;
+    set_protector(2, false);
+    EXPECT_EQ(sent(), "primary warning quorum");
+    ASSERT_THAT(secondary.undelivered, testing::SizeIs(1));
+    const Notification late = secondary.undelivered.front();
+    connected = true;
+    secondary.delivers = true;
+    EXPECT_EQ(sent(2), "");
+    secondary.events.warnings().on_delivered(late);
+    set_protector(2, true);
+    EXPECT_EQ(sent(), "primary info quorum");
+    EXPECT_THAT(faults, testing::Contains(late.faults.front()));
 }
 
 TEST_F(NotableEventsTest, EveryStopIsCritical_AndHasAnAllClear) {
