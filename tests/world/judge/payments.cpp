@@ -35,12 +35,23 @@ bool can_use_builder(const Facts& facts, const Recording::Block& block) {
            });
 }
 
-// The process that signed the block had less than a quarter of a slot to start before the block's slot began.
-bool started_late(const Facts& facts, const Recording::Block& block) {
-    return std::ranges::any_of(facts.recording.acts, [&block](const Act& act) {
-        return act.kind == Act::Kind::kStart && act.hits(block.instance) && act.begin <= block.time &&
-               act.begin > start_of(block.slot) - kSlotTime / 4;
-    });
+// A node accepts no preferences once their slot has begun, and pays its own address without them. They cannot be required if
+// the nodes, the instance or the signer returned only in the last quarter of the slot before. A signer is needed only once.
+bool could_not_prepare(const Facts& facts, const Recording::Block& block) {
+    const Scenario& scenario = facts.scenario;
+    const Time begin = start_of(block.slot);
+    const Time too_late = begin - kSlotTime / 4;
+    const auto was_down = [&](std::size_t node) {
+        return scenario.find(FaultKind::kNodeDown, node, too_late, begin) != nullptr;
+    };
+    const auto is_late_start = [&](const Act& act) {
+        return act.kind == Act::Kind::kStart && act.hits(block.instance) && act.begin > too_late && act.begin <= block.time;
+    };
+    const Fault* signer = scenario.find(FaultKind::kSignerDown, block.instance, too_late, begin);
+    const std::uint64_t known_in = (scenario.epoch_of(block.slot) - 1) * scenario.epoch_slots();
+    return std::ranges::all_of(scenario.nodes_of(block.instance), was_down) ||
+           std::ranges::any_of(facts.recording.acts, is_late_start) ||
+           (signer != nullptr && slot_at(signer->start) <= known_in);
 }
 
 }  // namespace
@@ -67,14 +78,7 @@ std::string judge_payments(const Facts& facts) {
                  slot < block.slot; ++slot)
                 valid.merge(valid_recipients(facts.recording, block.key, start_of(slot)));
         }
-        // A node accepts no preferences once their slot has begun, so it pays its own address if it or the instance was down
-        // until then.
-        const auto was_down = [&](std::size_t node) {
-            return facts.scenario.find(FaultKind::kNodeDown, node, start_of(block.slot), start_of(block.slot)) != nullptr;
-        };
-        const bool unprepared =
-            std::ranges::all_of(facts.scenario.nodes_of(block.instance), was_down) || started_late(facts, block);
-        if (facts.scenario.is_gloas(block.slot) && unprepared) valid.insert(0);
+        if (facts.scenario.is_gloas(block.slot) && could_not_prepare(facts, block)) valid.insert(0);
         if (!valid.contains(block.fee_recipient)) {
             return "paid: wrong fee recipient: " + std::to_string(block.fee_recipient) + " in " + which;
         }
