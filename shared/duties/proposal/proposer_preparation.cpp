@@ -21,6 +21,8 @@ namespace {
 
 // How soon an instance that has withheld its fee recipients sends them after it has gone on duty.
 constexpr Duration kWithheldCheckInterval = std::chrono::milliseconds{100};
+// For proposer preferences that are still unsigned in the slot before their proposal.
+constexpr std::int64_t kLastAttemptsPerSlot = 12;
 
 // Another number once others are paid, or somebody else.
 std::uint64_t mark_of_payees(const ProposerPreparation::Validators& payees, const ProposerSettings& settings) {
@@ -62,7 +64,12 @@ Task<void> ProposerPreparation::run() {
         BuilderRegistrations::Proposals proposals = proposals_from(slot);
         co_await registrations_.send_due(slot, std::move(proposals));
         const Duration half = parts_.nodes.spec().slot_duration() / 2;
-        const SteadyTime next_turn = parts_.soon(parts_.start_of(parts_.slots.slot_at(parts_.clock.now() + half)) + half);
+        SteadyTime next_turn = parts_.soon(parts_.start_of(parts_.slots.slot_at(parts_.clock.now() + half)) + half);
+        // The next regular turn would be too late for the next slot's preferences, and a signer may return before then.
+        const SteadyTime retry = parts_.clock.steady() + parts_.nodes.spec().slot_duration() / kLastAttemptsPerSlot;
+        const auto is_for_next_slot = [slot](const auto& due) { return due.second.proposal_slot == slot + 1; };
+        if (retry < parts_.start_of(slot + 1) && std::ranges::any_of(preferences_due(slot), is_for_next_slot))
+            next_turn = std::min(next_turn, retry);
         if (!withheld) co_await repeat_.wait_until(parts_.clock, next_turn);
         while (withheld && parts_.clock.steady() < next_turn && !parts_.may_perform(parts_.slots.slot_at(parts_.clock.now()))) {
             co_await sleep_for(parts_.clock, kWithheldCheckInterval);
