@@ -196,7 +196,9 @@ SigningLine signing_line(const StatusDocument& status, const std::optional<Healt
     }
     if (status.health.state == "yielding" || status.health.state == "draining")
         return {SigningState::kUnconfirmed, "NOT CONFIRMED: this instance is handing over duty"};
-    if (!is_known) return {SigningState::kUnconfirmed, "NOT CONFIRMED: no instance is known to be on duty"};
+    // Just after a handover, the last poll does not show its result yet.
+    const bool poll_is_outdated = polled_primary(status) != nullptr && status.peer->last_answer < status.health.since;
+    if (!is_known || poll_is_outdated) return {SigningState::kUnconfirmed, "NOT CONFIRMED: no instance is known to be on duty"};
     return {SigningState::kStopped, is_alone ? "NO: this instance is not on duty" : "NO: neither instance is on duty"};
 }
 

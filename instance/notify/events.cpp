@@ -55,10 +55,8 @@ void NotableEvents::on_change(const healthcheck::Change& change, SteadyTime now)
 std::vector<Notification> NotableEvents::update(const healthcheck::StatusDocument& status, const ValidatorFacts& validators) {
     const std::pair phase{status.facts.start.has_value(), status.health.on_duty};
     if (std::exchange(phase_, phase) != phase) phase_since_ = status.steady_now;
-    // The temporary standby's takeover is a step of `holdfast setup grow`, and there is no secondary yet. If duty has already
-    // moved on, the other instance reports that.
-    const bool is_transient = status.health.instance == healthcheck::kTemporaryStandby || !status.health.on_duty;
-    if (takeover_ && takeover_->planned && is_transient) takeover_.reset();
+    // It is a step of `holdfast setup grow`, and there is no secondary yet.
+    if (takeover_ && takeover_->planned && status.health.instance == healthcheck::kTemporaryStandby) takeover_.reset();
     if (std::optional<Notification> takeover = takeover_ ? describe_takeover(*takeover_, status) : std::nullopt) {
         takeover_.reset();
         announce(std::move(*takeover));

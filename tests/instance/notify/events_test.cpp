@@ -239,7 +239,8 @@ TEST_F(NotableEventsTest, ATakeoverWithoutALastingCauseIsNoWarning) {
 TEST_F(NotableEventsTest, ATakeoverThatHasEndedIsNotReportedAsCurrent) {
     take_over(true);
     std::swap(primary.status.health.on_duty, secondary.status.health.on_duty);
-    EXPECT_EQ(sent(), "");
+    EXPECT_EQ(sent(), "secondary info takeover");
+    EXPECT_THAT(text, StartsWith("The secondary was briefly on duty"));
 }
 
 TEST_F(NotableEventsTest, AWarningThatArrivesAfterItsWithdrawalGetsAnAllClear) {
