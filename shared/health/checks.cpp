@@ -100,7 +100,7 @@ constexpr std::array kCheckRows{
         .partial = Partial{Impact::kWarning, "duty has moved for a block that these beacon nodes refused"},
         .passes =
             "the beacon nodes or the signer did not fail the last two blocks or payloads, or that was over four epochs ago, or "
-            "`beacon_nodes` or `execution_clients` has shown the cause since"},
+            "`beacon_nodes`, `execution_clients` or, on standby, `chain_head` has shown the cause since"},
     // One instance cannot distinguish a stuck node from empty slots. The two instances' heads are compared instead.
     CheckRow{.id = Check::kChainHead,
              .name = "chain_head",

@@ -114,7 +114,9 @@ std::vector<HealthCheck> EngineReports::checks() const {
     const auto shows_node_fault = [](const HealthCheck& check) {
         return !check.ok && (check.id == Check::kBeaconNodes || check.id == Check::kExecutionClients);
     };
-    if (std::ranges::any_of(all, shows_node_fault)) last_node_fault_ = slot;
+    // On duty, an old head may be the result of the failed proposals instead of their cause.
+    const bool is_stuck = !sources_.on_duty() && OutcomeChecks::head_is_old({slot, false, sources_.heads.head_slot()});
+    if (is_stuck || std::ranges::any_of(all, shows_node_fault)) last_node_fault_ = slot;
     const OutcomeChecks::Now now{slot, sources_.on_duty(), sources_.heads.head_slot(), preview_.expected(), last_node_fault_};
     std::ranges::move(outcomes_.all(now, sources_.recorder.window()), std::back_inserter(all));
     if (!now.on_duty) last_slot_off_duty_ = slot;
