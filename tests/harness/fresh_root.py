@@ -14,6 +14,7 @@ from .processes import ROOT, ProcessError
 USER, USER_ID = "user", 1000
 HOME = f"/home/{USER}"
 CHECKOUT = f"{HOME}/holdfast"
+LOCAL_AUTHORITIES = "/usr/local/share/ca-certificates"
 NAMESPACES = ["unshare", "--mount", "--pid", "--fork", "--kill-child"]
 
 
@@ -33,6 +34,9 @@ class FreshRoot:
         run(["cp", "-a", minimal_tree(["ca-certificates", "git", "sudo"], release), tree])
         for name in ("/etc/hosts", "/etc/resolv.conf"):
             shutil.copy(name, self._path(name))
+        # This machine's package mirrors may have certificates from an authority that its administrator has added.
+        shutil.copytree(LOCAL_AUTHORITIES, self._path(LOCAL_AUTHORITIES), dirs_exist_ok=True)
+        run(["chroot", tree, "update-ca-certificates"])
         if not (micromamba := shutil.which("micromamba")):
             raise ProcessError("micromamba is not installed; the new system needs a copy of it to fetch the compiler")
         shutil.copy(micromamba, self._path("/usr/local/bin"))
