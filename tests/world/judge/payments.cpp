@@ -36,7 +36,8 @@ bool can_use_builder(const Facts& facts, const Recording::Block& block) {
 }
 
 // A node accepts no preferences once their slot has begun, and pays its own address without them. They cannot be required if
-// the nodes, the instance or the signer returned only in the last quarter of the slot before. A signer is needed only once.
+// the nodes, the instance or the signer returned only in the last quarter of the slot before. An instance and a signer are
+// needed only once, so they must have been absent since the proposal became known.
 bool could_not_prepare(const Facts& facts, const Recording::Block& block) {
     const Scenario& scenario = facts.scenario;
     const Time begin = start_of(block.slot);
@@ -49,8 +50,10 @@ bool could_not_prepare(const Facts& facts, const Recording::Block& block) {
     };
     const Fault* signer = scenario.find(FaultKind::kSignerDown, block.instance, too_late, begin);
     const std::uint64_t known_in = (scenario.epoch_of(block.slot) - 1) * scenario.epoch_slots();
+    const bool none_ran = in_all_slots(known_in, block.slot,
+                                       [&](std::uint64_t slot) { return !facts.timeline.any_instance_runs(slot, slot + 1); });
     return std::ranges::all_of(scenario.nodes_of(block.instance), was_down) ||
-           std::ranges::any_of(facts.recording.acts, is_late_start) ||
+           (none_ran && std::ranges::any_of(facts.recording.acts, is_late_start)) ||
            (signer != nullptr && slot_at(signer->start) <= known_in);
 }
 
