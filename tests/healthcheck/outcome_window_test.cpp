@@ -121,6 +121,28 @@ TEST_F(OutcomeWindowTest, LastLossIsTheLatestOfAnyKind) {
     EXPECT_EQ(window.last_loss(), Slot{16});
 }
 
+TEST_F(OutcomeWindowTest, FigureIsCurrentOnlyWhileAttestationsAreIncluded) {
+    on_chain(4);
+    EXPECT_TRUE(figure().is_current);
+    miss(MissedReason::kChainSplit, 4, false);
+    EXPECT_TRUE(figure().is_current) << "the latest slot may still await its block";
+    miss(MissedReason::kChainSplit, 4, false);
+    EXPECT_FALSE(figure().poor);
+    EXPECT_FALSE(figure().is_current);
+    miss(MissedReason::kChainSplit, 0, false);
+    EXPECT_FALSE(figure().is_current) << "published, but not included yet";
+    miss(MissedReason::kChainSplit, 0, false);
+    EXPECT_TRUE(figure().is_current);
+}
+
+TEST_F(OutcomeWindowTest, FigureIsNotCurrentAfterASlotWithUnknownDuties) {
+    on_chain(4);
+    slots[slot] = {.slot = slot, .duties_known = false};
+    evaluate();
+    EXPECT_EQ(figure().included, 4U);
+    EXPECT_FALSE(figure().is_current);
+}
+
 TEST_F(OutcomeWindowTest, AttestationsOfThePreviousInstanceAreNotJudged) {
     update({{Slot{9}, 30, 2, 0}, {Slot{8}, 30, 3, 0}}, Slot{11});
     EXPECT_FALSE(failing());
