@@ -194,6 +194,7 @@ Poll poll_of(const HealthDocument& document) {
         if (check.ok && check.is(Check::kBeaconNodes)) poll.recoveries[0] = check.since;
         if (check.ok && check.is(Check::kClock)) poll.recoveries[1] = check.since;
         if (check.ok && check.is(Check::kExecutionClients)) poll.recoveries[2] = check.since;
+        if (check.ok && check.is(Check::kChainHead)) poll.recoveries[3] = check.since;
     }
     return poll;
 }

@@ -12,8 +12,9 @@ namespace holdfast::healthcheck {
 
 struct Poll {
     enum class Outcome : std::uint8_t { kAnswered, kRefused, kSilent };
-    // Since when its beacon nodes have been usable, its clock right, and its execution clients working. A restart changes all.
-    using Recoveries = std::array<WallTime, 3>;
+    // Since when its beacon nodes have been usable, its clock right, its execution clients working, and its head recent.
+    // A restart changes all.
+    using Recoveries = std::array<WallTime, 4>;
 
     Outcome outcome{Outcome::kSilent};
     // Valid with kAnswered.
