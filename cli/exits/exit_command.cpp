@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <utility>
 #include <variant>
@@ -12,6 +13,7 @@
 #include "cli/exits/exit_signing.hpp"
 #include "cli/exits/instance_exits.hpp"
 #include "cli/keys/installed_keys.hpp"
+#include "cli/keys/removed_keys.hpp"
 #include "cli/shell_word.hpp"
 #include "cli/text_table.hpp"
 #include "distributed/operations/lock_lookup.hpp"
@@ -230,6 +232,11 @@ int exit_selected(const ExitOptions& options, const NamedValidators& named, Exit
     if (selection.leaving.empty()) {
         options.output.inform("There is nothing to do.\n");
         return kExitDone;
+    }
+    if (options.all) {
+        const auto leaving = std::ranges::to<std::vector>(selection.leaving | std::views::transform(&beacon::Validator::key));
+        if (const Result<void> ours = check_none_removed(options.keys, leaving); !ours)
+            return fail(kExitProgram, ours.error().message + "\nnothing was signed");
     }
     const auto exits = plan(options, selection.leaving, chain);
     if (!exits) return fail(kExitProgram, exits.error().message);

@@ -11,6 +11,7 @@
 #include "cli/keys/keys_commands.hpp"
 #include "cli/keys/keystore_search.hpp"
 #include "cli/keys/removal_checks.hpp"
+#include "cli/keys/removed_keys.hpp"
 #include "cli/pair/local_instance.hpp"
 #include "cli/protection/signing_instances.hpp"
 #include "shared/base/file.hpp"
@@ -103,6 +104,10 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
         if (key.named) copied.push_back(*key.named);
         entries.push_back(installation.entry_of(key));
         installation.prepare_copy(key, false);
+    }
+    if (options.all && !options.without_history) {
+        if (const Result<void> ours = check_none_removed(options.connection, copied); !ours)
+            return fail(kBackupProgram, ours.error().message);
     }
     signing::SettingsTexts defaults = take_default_files(installation.folder, chosen.keys);
     defaults[kBackupDefaultsFile] = render_defaults(installation.registry);

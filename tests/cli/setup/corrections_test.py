@@ -125,6 +125,25 @@ class Keys(SmallPair):
             keystore.write_text('{"crypto": {')
             self.assertRegex(self.holdfast("exit", "--yes", "--print", "1"), r'"validator_index": ?"1"')
 
+    def test_all_never_covers_a_key_whose_deletion_is_unfinished(self) -> None:
+        key, source = self.pubkeys()[0], self.set_aside(0)
+        self.install()
+        primary, leaving = self.machines["primary"], self.run_.path("leaving")
+        self.keys("primary", "add", "--from", source, "--new-validators")
+        primary.stop("primary")
+        self.assertIn("start the instance and repeat", self.keys("primary", "delete", key, "--to", leaving, code=3))
+        backup = ("backup", "--all", "--to", self.run_.path("backup"), *backup_password(self.run_.folder))
+        refusal = f"has handed out, and that another client may be using:\n  {key}\n"
+        with mock.patch.dict(os.environ, HOLDFAST_CLUSTER=primary.settings("cluster.toml"), HOLDFAST_RUN=primary.path("run/holdfast")):
+            self.assertIn(refusal, self.holdfast("exit", "--yes", "--print", "--all", code=1))
+            self.restart("primary")
+            self.assertIn(refusal, self.holdfast("exit", "--yes", "--print", "--all", code=1))
+            self.assertIn(refusal, self.keys("primary", *backup, code=1))
+            self.assertIn("validator_index", self.holdfast("exit", "--yes", "--print", "1"))
+            self.keys("primary", "delete", key, "--to", leaving)
+            self.assertEqual(self.holdfast("exit", "--yes", "--print", "--all").count("validator_index"), self.validators - 1)
+            self.assertIn(f"Copied {self.validators - 1} keys", self.keys("primary", *backup))
+
 
 class Settings(SmallPair):
     def test_an_edit_counts_from_when_it_was_made(self):
