@@ -15,7 +15,7 @@ KeyRuntime::KeyRuntime(Context& context)
       fee_watch_{{context.clock, context.files, context.settings, context.registry, alarms_, context.notifications}},
       signer_metrics_{context.metrics},
       follower_{context.executor, context.clock, context.files, context.settings, context.registry},
-      received_{context.clock, context.registry, follower_, [this] { configuration_.on_sources_changed(); }},
+      received_{context.clock, context.settings, context.registry, follower_, [this] { configuration_.on_sources_changed(); }},
       comparison_{context.clock, *context.cluster_http, context.settings.primary_url, context.registry},
       exclusions_{context.clock,    *context.cluster_http, context.files,
                   context.settings, context.registry,      [this] { configuration_.on_sources_changed(); }},

@@ -8,9 +8,9 @@
 
 namespace holdfast::instance {
 
-ReceivedSettings::ReceivedSettings(Clock& clock, duties::ValidatorRegistry& registry, SettingsFollower& follower,
-                                   std::function<void()> on_change)
-    : clock_{clock}, registry_{registry}, follower_{follower}, on_change_{std::move(on_change)} {
+ReceivedSettings::ReceivedSettings(Clock& clock, const Settings& settings, duties::ValidatorRegistry& registry,
+                                   SettingsFollower& follower, std::function<void()> on_change)
+    : clock_{clock}, settings_{settings}, registry_{registry}, follower_{follower}, on_change_{std::move(on_change)} {
     for (const char* option : keymanager::kSharedOptions) follower_.report_on(sources_[option]);
 }
 
@@ -68,6 +68,10 @@ Task<bool> ReceivedSettings::update_source(std::string option) {
     if (row.state == keymanager::SourceRow::State::kTooLarge) {
         outcome = failure(ErrorCode::kInvalidArgument,
                           source.location + " is too large to reach this instance; set that option at both instances");
+    }
+    if (settings_.expect_secondary == healthcheck::ExpectSecondary::kNo) {
+        outcome = failure(ErrorCode::kUnavailable, "expect-secondary is \"no\", so nothing updates " + source.location +
+                                                       " any more; set the option " + option + " at this instance");
     }
     source.report(outcome, clock_.steady());
     if (!*parsed) co_return false;

@@ -14,7 +14,7 @@ namespace holdfast::instance {
 class ReceivedSettings {
 public:
     // The references must outlive the object. `on_change`: the registry has other settings.
-    ReceivedSettings(Clock& clock, duties::ValidatorRegistry& registry, SettingsFollower& follower,
+    ReceivedSettings(Clock& clock, const Settings& settings, duties::ValidatorRegistry& registry, SettingsFollower& follower,
                      std::function<void()> on_change);
 
     // After SettingsFollower::load(): applies the stored versions, without calling `on_change`. `manager` may be null.
@@ -31,6 +31,7 @@ private:
     };
 
     Clock& clock_;
+    const Settings& settings_;
     duties::ValidatorRegistry& registry_;
     SettingsFollower& follower_;
     std::function<void()> on_change_;
