@@ -177,6 +177,37 @@ class TakeoverTest(PairTest):
         clock.sleep(60)
         self.assertIn("not paired", self.machines["primary"].holdfast("set", "--fee-recipient", NEW, code=3))
 
+    def test_the_action_is_to_pair_and_not_to_accept_the_difference(self) -> None:
+        self.restart("primary")
+        self.wait_for_address("secondary", POOL)
+        self.empty_secondarys_data_directory()
+        self.restart("secondary")
+        wait_until(lambda: "configured differently" in self.instance("secondary", "status"), LONG, "the difference")
+        clock.sleep(60)
+        for name in BOTH:
+            self.assertIn("holdfast keys pair", self.verdict(name)["Action"])
+
+    def test_a_source_of_a_removed_secondary_is_a_problem(self) -> None:
+        primary, secondary = (self.machines[name] for name in BOTH)
+        file = pathlib.Path(self.run_.path("fee-recipient.txt"))
+        file.write_text(BY_FILE, encoding="ascii")
+        secondary.set_option("secondary", "fee-recipient-file", str(file))
+        self.restart("secondary")
+        self.wait_for_address("primary", BY_FILE)
+        secondary.stop("secondary")
+        primary.set_option("primary", "expect-secondary", "no")
+        self.restart("primary")
+        clock.sleep(30)
+        self.assertEqual(self.addresses("primary")[0], BY_FILE)
+        self.assertIn("set the option fee-recipient-file at this instance", self.instance("primary", "status"))
+        self.assertIn("cannot be updated", self.verdict("primary")["Action"])
+
+        file.write_text(NEW, encoding="ascii")
+        primary.set_option("primary", "fee-recipient-file", str(file))
+        self.restart("primary")
+        self.wait_verdict("primary", "Action", "none")
+        self.assertEqual(self.addresses("primary")[0], NEW)
+
     def test_a_deleted_key_of_the_folder_stays_silent_after_a_lost_data_directory(self) -> None:
         self.restart("primary")
         self.wait_for_address("secondary", POOL)
