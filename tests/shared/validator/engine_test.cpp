@@ -19,6 +19,7 @@ TEST_F(EngineTest, WhileTheQuorumIsAsked_TheMessageIsPreparedAndNothingSigned) {
     };
     go_to(20, 0s);
     EXPECT_EQ(asked, 4U);
+    quorum.on_request = nullptr;  // the engine outlives `asked`
 }
 
 TEST_F(EngineTest, VotesThatNoNodeTakes_KeepNoInstanceFromHandingOver) {
