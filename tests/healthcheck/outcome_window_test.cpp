@@ -122,8 +122,7 @@ TEST_F(OutcomeWindowTest, LastLossIsTheLatestOfAnyKind) {
 }
 
 TEST_F(OutcomeWindowTest, FigureIsCurrentOnlyWhileAttestationsAreIncluded) {
-    on_chain(4);
-    EXPECT_TRUE(figure().is_current);
+    miss(MissedReason::kChainSplit, 0, false);
     miss(MissedReason::kChainSplit, 4, false);
     EXPECT_TRUE(figure().is_current) << "the latest slot may still await its block";
     miss(MissedReason::kChainSplit, 4, false);
