@@ -8,6 +8,7 @@
 #include "cli/pair/local_instance.hpp"
 #include "cli/protection/halts.hpp"
 #include "shared/base/output.hpp"
+#include "shared/base/program.hpp"
 
 namespace holdfast::cli {
 
@@ -21,7 +22,8 @@ void warn_removals_unknown(const std::string& why) {
 
 Result<void> check_none_removed(const Connection& connection, std::span<const PublicKey> keys) {
     const Halts halts = query_halts(connection, {.quorum_suffices = true});
-    if (std::ranges::none_of(halts.outcomes, &MemberOutcome::done)) warn_removals_unknown("no protector responds");
+    if (exit_code(halts.outcomes, connection.cluster.quorum) == kExitFailed)
+        warn_removals_unknown("fewer than a quorum of protectors respond");
     std::string removed;
     for (const PublicKey& key : keys) {
         if (std::ranges::contains(halts.records.covering(key), protection::HaltReason::kMoved, &protection::HaltRecord::reason))
@@ -31,7 +33,7 @@ Result<void> check_none_removed(const Connection& connection, std::span<const Pu
     return failure(
         ErrorCode::kRefused,
         "--all would include keys that `holdfast keys delete` has handed out, and that another client may be using:" + removed +
-            "\nRepeat that command while the instance is running, or name the keys instead of --all");
+            "\nRepeat that command while the instance is running, or name only the other keys instead of --all");
 }
 
 Result<void> check_none_removed(const KeyChoice& choice, std::span<const PublicKey> keys) {

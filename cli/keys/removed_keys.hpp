@@ -9,7 +9,7 @@
 
 namespace holdfast::cli {
 
-// kRefused if a protector has halted one of the keys for a removal. Only warns if no protector responds, because exits and
+// kRefused if a protector has halted one of the keys for a removal. Only warns if no quorum responds, because exits and
 // backups are needed most when the installation is broken.
 [[nodiscard]] Result<void> check_none_removed(const Connection& connection, std::span<const PublicKey> keys);
 // The same, at the protectors of the instance that uses these keys. Succeeds if there is no such instance.

@@ -143,6 +143,9 @@ class Keys(SmallPair):
             self.keys("primary", "delete", key, "--to", leaving)
             self.assertEqual(self.holdfast("exit", "--yes", "--print", "--all").count("validator_index"), self.validators - 1)
             self.assertIn(f"Copied {self.validators - 1} keys", self.keys("primary", *backup))
+            self.machines["witness"].end()
+            self.machines["secondary"].end()
+            self.assertIn("fewer than a quorum of protectors respond", self.holdfast("exit", "--yes", "--print", "--all"))
 
 
 class Settings(SmallPair):
