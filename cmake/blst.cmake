@@ -19,5 +19,9 @@ add_library(blst STATIC ${HOLDFAST_BLST_FOUND}/src/server.c ${HOLDFAST_BLST_FOUN
 # A portable build detects ADX support at run time instead of at compile time.
 target_compile_definitions(blst PRIVATE __BLST_PORTABLE__)
 target_compile_options(blst PRIVATE $<$<COMPILE_LANGUAGE:C>:-O2 -fno-builtin -w>)
+if(HOLDFAST_SANITIZE MATCHES undefined)
+    # blst defines its functions with other type names than its header declares, so UBSan would reject calls through pointers.
+    target_compile_options(blst PRIVATE $<$<COMPILE_LANG_AND_ID:C,Clang>:-fno-sanitize=function>)
+endif()
 set_target_properties(blst PROPERTIES POSITION_INDEPENDENT_CODE ON C_CLANG_TIDY "")
 target_include_directories(blst SYSTEM INTERFACE ${HOLDFAST_BLST_FOUND}/bindings)
