@@ -32,7 +32,7 @@ def options():
 
 def build(targets):
     wanted = " ".join(f"fuzz_{target}" for target in targets)
-    steps = f". scripts/lib.sh; install_packages clang-22 libclang-rt-22-dev; build fuzz {wanted}"
+    steps = f". scripts/lib.sh; install_packages clang-22 libclang-rt-22-dev llvm-22; build fuzz {wanted}"
     subprocess.run(["bash", "-euc", steps], cwd=ROOT, check=True, stdout=sys.stderr)
     return ROOT / "build" / "fuzz" / "bin"
 
